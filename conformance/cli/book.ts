@@ -1,4 +1,4 @@
-/** `cutcheck book [NAME]`: opens the book of the package, which is files on this disk. */
+/** `cutcheck book [NAME]`: opens a page of the book, which ships as local HTML files, in a browser. */
 import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -14,7 +14,7 @@ import { MOVED_PAGES } from '../shared/manual.js';
 import { didYouMean } from '../shared/nearest.js';
 import { printLines } from '../shared/print.js';
 
-/** `npm ci` in a clone leaves this to the first reader. @throws InputError if it cannot be built */
+/** Builds the book on first use, since `npm ci` in a clone does not. @throws InputError if it cannot be built */
 function build(book: string): void {
   const steps = ['player/build.js', 'pages/main.js'].map((step) => join(packageRoot(), 'dist', 'docs', 'book', step));
   if (!steps.every((step) => existsSync(step))) throw new InputError(`expected the book at ${book}, and it is not there: install cutcheck again`);
@@ -58,8 +58,8 @@ function pagesNamed(name: string, book: string): string[] {
 }
 
 /**
- * The page of the book for a milestone, guide, finding or clause, or else the pages with such a name; without a name,
- * its first page. The heading of a clause has its id as anchor, without the slash.
+ * Resolves a name to pages of the book: a milestone, a guide, a finding, the pages with a similar name, or a clause.
+ * Without a name, it returns the first page. The anchor of a clause is its id without the slash.
  */
 export function placesOf(given: string | undefined, book: string): string[] {
   if (given === undefined) return ['index.html'];
@@ -99,14 +99,14 @@ function addressOf(place: string, book: string): string {
   return pathToFileURL(join(book, page)).href + (anchor === undefined ? '' : `#${anchor}`);
 }
 
-/** What opens an address on this system; null where there is no screen. */
+/** The command that opens a URL on this system, or null if there is no display. */
 function opener({ DISPLAY, WAYLAND_DISPLAY }: NodeJS.ProcessEnv): string | null {
   if (process.platform === 'darwin') return 'open';
   if (process.platform === 'win32') return 'explorer';
   return DISPLAY || WAYLAND_DISPLAY ? 'xdg-open' : null;
 }
 
-/** Did a browser start? It lives on when the command has ended. */
+/** Starts the browser, detached from this process. Resolves to whether it started. */
 const opens = (command: string, address: string): Promise<boolean> => new Promise((resolve) => {
   const browser = spawn(command, [address], { detached: true, stdio: 'ignore' });
   browser.once('error', () => resolve(false)).once('spawn', () => resolve(true));

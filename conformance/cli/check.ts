@@ -1,4 +1,7 @@
-/** `cutcheck check`: runs TLC on a spec of the user, with a verdict in one line and a trace of what changed; or on all specs of a folder, held to what is expected. */
+/**
+ * `cutcheck check`: runs TLC on a user's spec, and prints a one-line verdict and what each step of a counterexample
+ * changed. Given a JSON file, it runs all configurations in it, and compares them with their expected results.
+ */
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
@@ -32,8 +35,8 @@ interface Flags extends TlcOptions {
   readonly distributed?: string;
 }
 
-/** TLC said nothing about the spec. */
-const BROKEN = 6;
+/** The exit code if TLC gave no result. */
+const NO_RESULT = 6;
 
 const HELP = `
 SPEC is a .tla file; its configuration is the .cfg of the same name, or that of --config. Or it is a .json file that has the expected result of each
@@ -44,7 +47,7 @@ Exit codes:
   0    nothing is violated; or every result is as expected
   1    a property is violated, or there is a deadlock; or a result is not as expected
   2    usage or input error
-  ${BROKEN}    TLC gave no result
+  ${NO_RESULT}    TLC gave no result
   101  no Java    102  no TLC    103  another download than expected`;
 
 export function register(program: Command): void {
@@ -119,7 +122,7 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
     printLines([...steps, ...warningLines(result), verdictLine(module, result), ...checkedLines(result), ...checkerLines(result)]);
   }
   annotate(flags, module, result);
-  process.exitCode = !gaveResult(result) ? BROKEN : verdict === 'holds' || verdict === 'nothing-found' ? 0 : 1;
+  process.exitCode = !gaveResult(result) ? NO_RESULT : verdict === 'holds' || verdict === 'nothing-found' ? 0 : 1;
 }
 
 const warningLines = ({ warnings }: TlcResult): string[] => warnings.map((warning) => `warning: ${warning}`);
@@ -132,16 +135,16 @@ function annotate({ annotations = process.env['GITHUB_ACTIONS'] === 'true', json
   if (line !== null) printLines([line]);
 }
 
-// All configurations that a file names
+// A file of expected results
 
 function readExpected(file: string, record: boolean): ExpectedFile {
   if (record && !existsSync(file)) {
-    const there = readdirSync(dirname(file));
-    const configurations = there.filter((name) => name.endsWith('.cfg')).map((name) => ({ module: `${name.slice(0, -4)}.tla` })).filter(({ module }) => there.includes(module));
+    const names = readdirSync(dirname(file));
+    const configurations = names.filter((name) => name.endsWith('.cfg')).map((name) => ({ module: `${name.slice(0, -4)}.tla` })).filter(({ module }) => names.includes(module));
     if (configurations.length === 0) throw new InputError(`${dirname(file)}: expected a .cfg file beside the module of its name, found none`);
     return { configurations };
   }
-  // Only where there is none: --record would write over the list of the user.
+  // Suggest --record only for a missing file: it would overwrite an invalid one.
   if (!existsSync(file)) throw new InputError(`${file}: expected a JSON file with expected results, and there is none; --record writes one`);
   const parsed = expectedFile.safeParse(parseJson(file, readText(file)));
   if (parsed.success) return parsed.data;
@@ -184,7 +187,7 @@ async function checkAll(file: string, flags: Flags): Promise<void> {
       record ? `${judged.filter(({ result }) => gaveResult(result)).length} results written to ${file}` : `${count(judged.length, 'configuration')}: ${judged.length - wrong.length} as expected, ${wrong.length} not`,
     ]);
   }
-  process.exitCode = judged.some(({ result }) => !gaveResult(result)) ? BROKEN : wrong.length > 0 ? 1 : 0;
+  process.exitCode = judged.some(({ result }) => !gaveResult(result)) ? NO_RESULT : wrong.length > 0 ? 1 : 0;
 }
 
 export function writeJunit(file: string, all: readonly Judged[]): void {

@@ -13,22 +13,22 @@ import { updateKit } from './kit-update.js';
 import { adapters, filesIn, filesOfKit, KIT_FOLDER, KITS } from './kits.js';
 import { withGaps } from './tutorial-gaps.js';
 
-/** npm packs no file of the second name. */
+/** Template files that are renamed on copying, since npm leaves these dotfiles out of a package. */
 const NAMES: ReadonlyMap<string, string> = new Map([['_gitignore', '.gitignore'], ['_npmrc', '.npmrc']]);
 
-/** @throws InputError where something is there already, or nothing can be written */
+/** @throws InputError unless the folder is empty or does not exist */
 function checkFree(folder: string): void {
   const fail = (got: string): InputError => new InputError(`expected a directory that is empty or not there yet, got "${folder}", ${got}; nothing was written`);
   if (folder === '') throw new InputError('expected a directory, got nothing');
   if (!existsSync(folder)) return;
-  let there: string[];
+  let entries: string[];
   try {
-    there = readdirSync(folder);
+    entries = readdirSync(folder);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw fail(code === 'ENOTDIR' ? 'which is a file' : `which cannot be read (${code ?? ''})`);
   }
-  if (there.length > 0) throw fail(`which has ${there.slice(0, 3).join(', ')}${there.length > 3 ? ', …' : ''}`);
+  if (entries.length > 0) throw fail(`which has ${entries.slice(0, 3).join(', ')}${entries.length > 3 ? ', …' : ''}`);
 }
 
 /** The files of a store, with a copy of the kit if its language has one to copy. */
@@ -38,7 +38,7 @@ function withKit(store: string, language: string, safety: boolean): ReadonlyMap<
   return new Map([...filesIn(store), ...kitFiles.map(([file, source]) => [join(KIT_FOLDER, file), source] as const)]);
 }
 
-/** The files of a project, from their paths in it to those in the package. */
+/** The files of a new project: each path in the project, with the path of its source in the package. */
 function filesOf(language: string, safety: boolean): ReadonlyMap<string, string> {
   const template = join(adapters(), safety ? 'safety/templates' : 'templates', language);
   if (!existsSync(template)) {
@@ -67,7 +67,7 @@ Kits for the profile safety: go, rust, typescript. That profile has no levels.`;
 
 const LINKED = 'its package.json links this installation of cutcheck; the README says how to use it on another machine';
 
-/** A project in TypeScript may link this installation. */
+/** Reads a template file. In `package.json`, it fills in the path of this installation. */
 const content = (source: string): Buffer | string =>
   basename(source) !== 'package.json' ? readFileSync(source)
   : readFileSync(source, 'utf8').replace('"file:CUTCHECK"', () => JSON.stringify(`file:${packageRoot()}`));

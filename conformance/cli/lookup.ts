@@ -1,4 +1,7 @@
-/** What `explain` and `show` say of names that a run prints and that are neither clause nor check: holes, reasons, invariants and known faults. */
+/**
+ * The texts of `explain` and `show` for names that are neither a clause nor a check, such as findings, reasons,
+ * invariants and mutants.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { symptomsOf } from '../../spec/finding-symptoms.js';
@@ -15,9 +18,9 @@ import { DRIVER_CHECKS } from './driver-checks.js';
 import { definitionsOf, glossaryPath } from './glossary.js';
 import { knownFaults } from './known-faults.js';
 
-/** Null: it is none of them. */
+/** Returns the lines that explain a name, or null if the name is unknown. */
 export function meaningOf(name: string): readonly string[] | null {
-  const meaning = hole(name) ?? invariant(name) ?? reason(name) ?? fault(name);
+  const meaning = finding(name) ?? invariant(name) ?? reason(name) ?? fault(name);
   if (meaning === null) {
     return designMeaningOf(name) ?? driverMeaningOf(name) ?? raceProblem(name) ?? kind(name) ?? crashPoint(name);
   }
@@ -26,20 +29,20 @@ export function meaningOf(name: string): readonly string[] | null {
   return rule === null ? meaning : [...meaning, '', ...rule];
 }
 
-/** What the glossary says of a term. Empty if it has no such term. */
+/** Returns the glossary's definitions of a term, or no lines if it has none. */
 export function termLines(name: string): string[] {
   const lines = definitionsOf(name).flatMap(([term, meaning]) => [...paragraph(plain(`${term}: ${meaning}`)), '']);
   return lines.length === 0 ? [] : [...lines, `Glossary: ${glossaryPath()}`];
 }
 
-/** All names that `meaningOf` knows, beside the known faults. */
+/** All names that `meaningOf` knows, except those of mutants. */
 export const meanings = (): readonly string[] => [
   ...[...findings(), ...DRIVER_CHECKS].map(({ id }) => id),
   ...[INVARIANTS, reasons, CAPABILITIES].flatMap((table) => Object.keys(table)), ...designMeanings(),
   ...raceProblemName.options, ...failureKind.options, ...BUNDLED_CRASH_POINTS,
 ];
 
-/** The checks and cases that a run adds to those of the suite, and the names of the protocol. Null for any other. */
+/** Explains a check or case that the runner itself adds, or a name of the protocol. Returns null for any other name. */
 export function driverMeaningOf(name: string): readonly string[] | null {
   const checks = DRIVER_CHECKS.filter(({ id }) => id === name || (name === 'strace' && id.startsWith('syncs/')));
   if (checks.length > 0) {
@@ -59,7 +62,7 @@ export function driverMeaningOf(name: string): readonly string[] | null {
 
 const ABOUT_NO_CLAUSE = 'It stands in place of a clause if the adapter threw, exited, hung or sent an invalid answer.';
 
-/** What the case `SCENARIO@POINT` adds to its scenario. Empty for any other id. */
+/** Explains a case id of the form `SCENARIO@POINT`. Returns no lines for any other id. */
 export function crashLines(id: string): string[] {
   if (!id.includes('@') || id.endsWith(ONCE_MORE)) return [];
   return [...paragraph(`The case ${id} is this scenario with a crash. POINT#N is the Nth time that the node reaches `
@@ -75,7 +78,7 @@ function findings(): readonly { readonly id: string; readonly page: string }[] {
   });
 }
 
-function hole(name: string): readonly string[] | null {
+function finding(name: string): readonly string[] | null {
   const found = findings().find(({ id }) => id.toLowerCase() === name.toLowerCase());
   if (found === undefined) return null;
   const blocks = readFileSync(join(packageRoot(), 'spec', 'findings', found.page), 'utf8').split(/\r?\n\r?\n/);
@@ -88,9 +91,9 @@ function hole(name: string): readonly string[] | null {
   ];
 }
 
-/** Those that a hole has for itself. */
-const scenariosOf = (hole: string): readonly string[] =>
-  readdirSync(join(packageRoot(), 'conformance', 'scenarios', 'holes')).filter((file) => new RegExp(`^${hole}(-.*)?\\.json$`, 'i').test(file)).map((file) => `holes/${file.slice(0, -'.json'.length)}`);
+/** The ids of the scenarios in `holes/` that are named after a finding. */
+const scenariosOf = (finding: string): readonly string[] =>
+  readdirSync(join(packageRoot(), 'conformance', 'scenarios', 'holes')).filter((file) => new RegExp(`^${finding}(-.*)?\\.json$`, 'i').test(file)).map((file) => `holes/${file.slice(0, -'.json'.length)}`);
 
 function invariant(name: string): readonly string[] | null {
   const id = name.toUpperCase();
@@ -105,7 +108,7 @@ function reason(name: string): readonly string[] | null {
   return [`reason ${name}`, '', what, ...remedy === undefined ? [] : remedyLines(remedy), '', ...error === null ? [] : [`elastickv: ${error}`], `cutcheck explain ${clause}`];
 }
 
-/** A command, a flag or a path that only the reference server has. */
+/** Matches a command, a flag or a path that only the reference server has. */
 const OF_THE_SERVER = /"cutcheck |\s--[a-z]|keys\.json/;
 
 const remedyLines = (remedy: string): string[] => !OF_THE_SERVER.test(remedy) ? [`What to do: ${remedy}.`] : [
@@ -132,7 +135,10 @@ function manualRow(page: string, name: string): string[] {
   return cells.map((cell) => plain(cell).trim());
 }
 
-/** Those of the example stores and of the reference, which the suite must not import. */
+/**
+ * The crash points of the example stores and the reference. They are repeated here, since the suite must not import
+ * those.
+ */
 const BUNDLED_CRASH_POINTS: readonly string[] = [
   'log.written', 'fsm.written', 'sidecar.written',
   'sidecar.tmp-created', 'sidecar.tmp-written', 'sidecar.tmp-synced', 'sidecar.renamed', 'sidecar.dir-synced',
@@ -158,7 +164,7 @@ function fault(name: string): readonly string[] | null {
   return found === undefined ? null : [`known fault ${found.id}`, '', found.wrong, '', `cutcheck explain ${found.clause}`, 'Caught by:', ...[...found.caught].map((one) => `  ${one}`)];
 }
 
-/** A paragraph without the marks of Markdown. */
+/** Strips the Markdown from a paragraph. */
 export const plain = (text: string): string => text.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replace(/[*`]/g, '').replace(/\s*\n\s*/g, ' ');
 
 /** Breaks a paragraph into lines of at most 100 columns. */

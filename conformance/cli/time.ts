@@ -1,4 +1,4 @@
-/** A length of time as a person writes it. */
+/** Parses a duration such as `30s`, `10m` or `2h`. */
 import { UsageError } from '../../spec/common/errors.js';
 
 const SECONDS = { s: 1, m: 60, h: 3_600 } as const;

@@ -1,6 +1,7 @@
 /**
- * The rules of Raft that the environment of the model `cutover` keeps to, and the fairness that a cutover needs; and what breaks without each: one line of
- * the module is replaced, and TLC has to find the property violated. So the model cannot lose such a rule unnoticed, and assumes nothing in vain.
+ * Mutation tests for the assumptions of the model `cutover`: the rules of Raft in its environment, and the fairness
+ * that a cutover needs. Each test edits one assumption out of the module, and TLC must then find a given property
+ * violated. So the model cannot lose a rule unnoticed, and makes no needless assumption.
  */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,13 +13,13 @@ import { INVARIANTS, LIVENESS, type Bounds, type InvariantId } from './models.js
 
 export interface EnvironmentRule {
   readonly rule: string;
-  /** Texts in the module, each with what stands there without the rule. */
+  /** The edits that remove the rule: a text that occurs once in the module, and its replacement. */
   readonly lines: readonly (readonly [line: string, without: string])[];
   readonly breaks: InvariantId | 'cuts-over';
   readonly bounds: Partial<Bounds>;
 }
 
-/** Elections alone, without calls and proposals: what Raft promises does not hang on them. */
+/** Bounds without cutover calls or proposals, on which Raft's guarantees do not depend. */
 const elections = { nodes: 3, calls: 0, proposals: 0, callers: [], stepdowns: true } as const;
 
 export const ENVIRONMENT: readonly EnvironmentRule[] = [
@@ -76,24 +77,28 @@ export const FAIRNESS: readonly EnvironmentRule[] = [
     'SF_vars(\\E n \\in Node, c \\in Calls : ProposeStep(n, c))'),
 ];
 
-/** Names the property that breaks without a rule of the environment; or says what came instead. @throws Error when the module has no such line */
+/**
+ * Runs TLC on the model without a rule.
+ * @returns `breaks` if that property is violated, and otherwise TLC's error or verdict
+ * @throws Error if a text to replace does not occur exactly once
+ */
 export async function withoutEnvironmentRule({ rule, lines, breaks, bounds }: EnvironmentRule, options: RunOptions = {}): Promise<string> {
-  const question: Configuration = {
+  const configuration: Configuration = {
     name: 'environment', model: 'cutover', design: 'repaired', dropped: [], bounds, asks: breaks === 'cuts-over' ? { liveness: breaks } : { invariants: [breaks] },
   };
-  const module = moduleOf(question);
+  const module = moduleOf(configuration);
   let text = await readFile(module, 'utf8');
   for (const [line, without] of lines) {
     if (text.split(line).length !== 2) throw new Error(`${basename(module)}: expected once the line of the rule "${rule}"`);
     text = text.replace(line, () => without);
   }
-  const own = await mkdtemp(join(tmpdir(), 'cutcheck-model-'));
+  const directory = await mkdtemp(join(tmpdir(), 'cutcheck-model-'));
   try {
-    const changed = join(own, basename(module));
+    const changed = join(directory, basename(module));
     await writeFile(changed, text);
-    const { verdict, violated, problem } = await runConfiguration(question, options, (run) => runTlc({ ...run, module: changed, include: [dirname(module)] }));
+    const { verdict, violated, problem } = await runConfiguration(configuration, options, (run) => runTlc({ ...run, module: changed, include: [dirname(module)] }));
     return verdict === 'violated' && violated?.name === { ...INVARIANTS, ...LIVENESS }[breaks] ? breaks : problem ?? verdict;
   } finally {
-    await rm(own, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,4 @@
-/** Counterexamples of the model `members` as a person tells them. */
+/** Narrates the counterexamples of the model `members`, with one sentence for each action. */
 import { z } from 'zod';
 
 export const membersState = z.object({

@@ -1,15 +1,20 @@
-/** What the pages share that stand in one file and open from a disk: text that stays text, a head that allows no script but a known one, and the style. */
+/**
+ * Shared parts of the single-file HTML reports: escaping, a head with a strict Content Security Policy, and the style.
+ */
 import { reportText } from './report-text.js';
 
 const ESCAPED: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', '\'': '&#39;' };
-/** The one way for text into a page. Markup is escaped, and control characters and bidi controls are made visible. */
-export const text = (of: string): string => reportText(of).replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);
+/** Escapes text for HTML, and makes control and bidi characters visible. All text must enter a page through it. */
+export const text = (raw: string): string => reportText(raw).replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);
 
-/** The Markdown of a sentence: code, bold and emphasis. */
+/** Escapes text, and renders its inline Markdown: code, bold and emphasis. */
 export const sentence = (markdown: string): string => text(markdown)
   .replace(/`([^`]+)`/g, '<code>$1</code>').replace(/\*\*(.+?)\*\*/g, '<strong>$1</strong>').replace(/\*(.+?)\*/g, '<em>$1</em>');
 
-/** @param script what the policy allows: 'none', or the hashes of scripts */
+/**
+ * Returns the lines of a page up to `</head>`.
+ * @param script the policy's `script-src`: 'none', or the hashes of the allowed scripts
+ */
 export const pageHead = (title: string, style: string, script = "'none'"): readonly string[] => [
   '<!doctype html>', '<html lang="en">', '<head>', '<meta charset="utf-8">', '<meta name="viewport" content="width=device-width">',
   `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:; script-src ${script}">`,

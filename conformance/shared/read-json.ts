@@ -1,46 +1,49 @@
-/** Reads JSON that people have edited, or programs have exported. A mistake is named with its line, and nothing is dropped without a word. */
+/** Parses JSON that users have edited or exported. An error names its line, and a duplicate field is an error. */
 import { parse, type ValueNode } from '@humanwhocodes/momoa';
 import secureJson from 'secure-json-parse';
 import { InputError } from '../../spec/common/errors.js';
 import { printable } from '../../spec/common/text.js';
 import { membersOf, structureOf } from './json-structure.js';
 
-/** As deep as a line of the protocol. */
-const MOST_LEVELS = 64;
-/** A mistake is looked for in so many characters: the tree of a text takes a hundred times its memory. */
+/** The same limit on nesting as in the adapter protocol. */
+const MAX_DEPTH = 64;
+/**
+ * Only this many characters are searched for an error, since a syntax tree takes a hundred times the memory of its
+ * text.
+ */
 const SEARCHED = 1 << 22;
 
 /**
- * The value of a text that is one JSON document.
+ * Parses one JSON document.
  *
- * @param line that of the file in which the text begins
- * @throws InputError naming the file and the line: no JSON, a member that stands twice or is named after the prototype, or too many levels
+ * @param line the line of the file at which the text begins
+ * @throws InputError naming the file and line, for invalid JSON, a duplicate field, `__proto__`, or too deep nesting
  */
-export function parseJson(file: string, text: string, line = 1, levels = MOST_LEVELS): unknown {
+export function parseJson(file: string, text: string, line = 1, levels = MAX_DEPTH): unknown {
   const { members } = checkedStructure(file, text, levels);
   let value: unknown;
   try {
     value = secureJson.parse(text, { protoAction: 'error', constructorAction: 'ignore' });
   } catch (error) {
-    throw new InputError(`${file}: ${mistakeIn(text, line, error instanceof Error ? error.message : String(error))}`);
+    throw new InputError(`${file}: ${describeSyntaxError(text, line, error instanceof Error ? error.message : String(error))}`);
   }
-  if (membersOf(value) !== members) throw new InputError(`${file}: ${repeatedIn(text, line)}`);
+  if (membersOf(value) !== members) throw new InputError(`${file}: ${describeDuplicate(text, line)}`);
   return value;
 }
 
 /** Call this before a parser that recurses. @throws InputError if the text is nested too deeply */
-export function checkedStructure(file: string, text: string, levels = MOST_LEVELS): ReturnType<typeof structureOf> {
+export function checkedStructure(file: string, text: string, levels = MAX_DEPTH): ReturnType<typeof structureOf> {
   const structure = structureOf(text);
   if (structure.depth > levels) throw new InputError(`${file}: expected at most ${levels} levels of nesting, got more`);
   return structure;
 }
 
-const lineAt = (text: string, at: number, first: number): number => first + (text.slice(0, at).match(/\r\n?|\n/g)?.length ?? 0);
+const lineAt = (text: string, at: number, firstLine: number): number => firstLine + (text.slice(0, at).match(/\r\n?|\n/g)?.length ?? 0);
 
-/** What is wrong with a text that is no JSON. */
-function mistakeIn(text: string, line: number, why: string): string {
+/** Describes a syntax error. @param why the parser's message */
+function describeSyntaxError(text: string, line: number, why: string): string {
   if (why.includes('forbidden prototype')) return 'expected no member with the name "__proto__", got one';
-  const at = placeOf(text, why);
+  const at = errorOffset(text, why);
   if (at === null) return `expected JSON, got ${printable(why)}`;
   const [got = ''] = /^[\w.+-]{1,20}|./su.exec(text.slice(at, at + 20)) ?? [];
   const [before] = /\S(?=\s*$)/u.exec(text.slice(Math.max(0, at - 200), at)) ?? [];
@@ -48,10 +51,10 @@ function mistakeIn(text: string, line: number, why: string): string {
   return `line ${lineAt(text, at, line)}: expected JSON, got ${got === '' ? 'the end' : quoted(got)}${before === undefined ? '' : ` after ${quoted(before)}`}`;
 }
 
-/** Where the mistake is; null: nothing says it. Of some mistakes Node tells the place, and of others the parser of momoa. */
-function placeOf(text: string, why: string): number | null {
-  const told = /at position (\d+)/.exec(why)?.[1];
-  if (told !== undefined) return Number(told);
+/** Finds the offset of a syntax error, or null. Node gives it for some errors, and momoa's parser for others. */
+function errorOffset(text: string, why: string): number | null {
+  const position = /at position (\d+)/.exec(why)?.[1];
+  if (position !== undefined) return Number(position);
   if (why.startsWith('Unexpected end')) return text.length;
   try {
     parse(text.slice(0, SEARCHED));
@@ -61,14 +64,14 @@ function placeOf(text: string, why: string): number | null {
   return null;
 }
 
-/** Of a member that stands twice JSON.parse would drop the first. */
-function repeatedIn(text: string, line: number): string {
-  const found = text.length > SEARCHED ? null : repeated(parse(text).body);
+/** Describes the first duplicate field. `JSON.parse` would silently keep only the last value. */
+function describeDuplicate(text: string, line: number): string {
+  const found = text.length > SEARCHED ? null : findDuplicate(parse(text).body);
   return found === null ? 'expected each member once, got one twice' : `line ${line + found.line - 1}: expected each member once, got "${printable(found.name)}" twice`;
 }
 
-function repeated(node: ValueNode): { readonly name: string; readonly line: number } | null {
-  if (node.type === 'Array') return first(node.elements.map(({ value }) => value));
+function findDuplicate(node: ValueNode): { readonly name: string; readonly line: number } | null {
+  if (node.type === 'Array') return firstDuplicate(node.elements.map(({ value }) => value));
   if (node.type !== 'Object') return null;
   const names = new Set<string>();
   for (const { name, loc } of node.members) {
@@ -76,12 +79,12 @@ function repeated(node: ValueNode): { readonly name: string; readonly line: numb
     if (names.has(text)) return { name: text, line: loc.start.line };
     names.add(text);
   }
-  return first(node.members.map(({ value }) => value));
+  return firstDuplicate(node.members.map(({ value }) => value));
 }
 
-function first(nodes: readonly ValueNode[]): ReturnType<typeof repeated> {
+function firstDuplicate(nodes: readonly ValueNode[]): ReturnType<typeof findDuplicate> {
   for (const node of nodes) {
-    const found = repeated(node);
+    const found = findDuplicate(node);
     if (found !== null) return found;
   }
   return null;

@@ -1,6 +1,6 @@
 /**
- * What elastickv does beside the decisions of its composition, each by the name under which the guide lists what it fails: starts and entries that
- * leave something else behind, and calls that wait for each other.
+ * Imitates the behaviours of elastickv that its `Rules` cannot express, by wrapping the reference's adapter.
+ * conformance/README.md lists the checks that each of them fails.
  */
 import { Refusal } from '../../../src/base/errors.js';
 import { bumpSidecarEpoch } from '../../../src/base/sidecar-epochs.js';
@@ -15,10 +15,10 @@ import { Refused, type AdapterHandlers, type OperationHandlers } from '../serve.
 import { referenceAdapter, type ReferenceOptions } from './adapter.js';
 import type { OpenReplica } from './nodes.js';
 
-/** All of it, by name. */
+/** The names of these behaviours, as in the headings of that page. */
 export type Habit = 'applyCutoverEntry' | 'startReplica' | 'oneCallAtATime' | 'gateLeftClosed';
 
-/** An adapter of elastickv as it is, or without some of its habits. */
+/** Builds the adapter that imitates elastickv. @param without the behaviours to leave out */
 export function elastickvAdapter(aead: Aead, rules: Rules, options: ReferenceOptions, without: readonly string[] = []): AdapterHandlers {
   const has = (habit: Habit): boolean => !without.includes(habit);
   const around = (handlers: OperationHandlers): OperationHandlers => {
@@ -29,7 +29,7 @@ export function elastickvAdapter(aead: Aead, rules: Rules, options: ReferenceOpt
   const started = has('startReplica') ? raisingEarly(given) : given;
   const { design, open } = has('applyCutoverEntry') ? writingRowsOnce(designOf(rules), started) : { design: designOf(rules), open: started };
   const adapter = referenceAdapter(aead, design, { ...options, open, around: (handlers) => (options.around ?? ((same) => same))(around(handlers)) });
-  // It has one cutover for a process, and refuses it where there are several Raft groups.
+  // elastickv has one cutover per process, and refuses it if there are several Raft groups.
   const hello: AdapterHandlers['hello'] = async (args) => {
     const declared = await adapter.hello(args);
     return { ...declared, caps: declared.caps?.filter((capability) => capability !== 'groups') };
@@ -37,32 +37,32 @@ export function elastickvAdapter(aead: Aead, rules: Rules, options: ReferenceOpt
   return { ...adapter, hello };
 }
 
-/** Where the cutover is recorded already, its entry writes no registry row again. */
+/** `applyCutoverEntry`: replaying a cutover entry that the sidecar already records writes no registry row. */
 function writingRowsOnce(own: Design, open: OpenReplica): { readonly design: Design; readonly open: OpenReplica } {
-  /** Is this the entry that has recorded the cutover? */
-  let again = false;
+  /** The entry that is being applied is the recorded cutover entry. */
+  let isReplay = false;
   return {
     design: designOf(own, {
       openEntry: (entry, dispatch) => {
-        again = false;
+        isReplay = false;
         return own.openEntry(entry, dispatch);
       },
       cutoverVerdict: (facts) => {
-        again = facts.recorded === facts.index;
+        isReplay = facts.recorded === facts.index;
         return own.cutoverVerdict(facts);
       },
     }),
     open: async (design, ports, options) => {
       const replica = await open(design, ports, options);
       const { rows } = replica.applier;
-      const put: typeof rows.put = (key, value) => { if (!again) rows.put(key, value); };
+      const put: typeof rows.put = (key, value) => { if (!isReplay) rows.put(key, value); };
       Object.assign(replica.applier, { rows: { get mark() { return rows.mark; }, get: (key: Uint8Array) => rows.get(key), put } });
       return replica;
     },
   };
 }
 
-/** The epochs are raised before the log is looked at, so a start that is refused for its log has used one up. */
+/** `startReplica`: a node raises its epoch before it checks the log, so a start that is refused still uses one up. */
 const raisingEarly = (open: OpenReplica): OpenReplica => async (design, ports, options) => {
   try {
     return await open(design, ports, options);
@@ -76,15 +76,15 @@ const raisingEarly = (open: OpenReplica): OpenReplica => async (design, ports, o
   }
 };
 
-/** The callers whose calls take the one lock of the node. */
+/** The sources of proposals that take the node's admin lock. */
 const LOCKED: ReadonlySet<string> = new Set(['rotation', 'storage-cutover', 'bootstrap']);
 
-/** What one node has at its lock. */
+/** The holders of a node's admin lock: a cutover call, or the tickets of key changes. */
 interface Lock { cutover: string | null; readonly changes: Set<string> }
 
 const WAITS = 'cutover-in-progress';
 
-/** A change of keys and a cutover never run side by side: each waits until the caller of the other has its answer or is gone. */
+/** `oneCallAtATime`: a key change and a cutover exclude each other, until the first one returns or is cancelled. */
 function oneCallAtATime(handlers: OperationHandlers): OperationHandlers {
   const locks = new Map<string, Lock>();
   const lockOf = (node: string): Lock => {
@@ -98,16 +98,16 @@ function oneCallAtATime(handlers: OperationHandlers): OperationHandlers {
     waiting.add(name);
     return name;
   };
-  const ended = (node: string, answer: object): void => {
+  const unlockIfAnswered = (node: string, answer: object): void => {
     if ('answer' in answer && answer.answer !== undefined) lockOf(node).cutover = null;
   };
   const wrapped: OperationHandlers = {
     'open': async (args, node) => {
       locks.delete(node);
-      return asked(handlers, 'open')(args, node);
+      return handlerOf(handlers, 'open')(args, node);
     },
     'state': async (args, node) => {
-      const state = await asked(handlers, 'state')(args, node);
+      const state = await handlerOf(handlers, 'state')(args, node);
       const lock = lockOf(node);
       for (const { ticket, state: is } of state.tickets ?? []) if (is !== 'accepted' && is !== 'admitted') lock.changes.delete(ticket);
       return lock.cutover === null || state.gate === undefined ? state : { ...state, gate: { ...state.gate, admins: 'closed' } };
@@ -115,21 +115,21 @@ function oneCallAtATime(handlers: OperationHandlers): OperationHandlers {
     'propose': async (args, node) => {
       const lock = lockOf(node);
       if (LOCKED.has(args.source) && lock.cutover !== null) return { ticket: wait(), waits: WAITS };
-      const answer = await asked(handlers, 'propose')(args, node);
+      const answer = await handlerOf(handlers, 'propose')(args, node);
       if (LOCKED.has(args.source) && 'ticket' in answer) lock.changes.add(answer.ticket);
       return answer;
     },
     'cutover.begin': async (args, node) => {
-      await asked(wrapped, 'state')({}, node);
+      await handlerOf(wrapped, 'state')({}, node);
       if (lockOf(node).changes.size > 0) return { call: wait(), phase: 'idle', waits: WAITS };
-      const answer = await asked(handlers, 'cutover.begin')(args, node);
+      const answer = await handlerOf(handlers, 'cutover.begin')(args, node);
       if ('call' in answer) lockOf(node).cutover = answer.call;
-      ended(node, answer);
+      unlockIfAnswered(node, answer);
       return answer;
     },
-    'cancel': (args, node) => waiting.has(args.ticket) ? {} : asked(handlers, 'cancel')(args, node),
+    'cancel': (args, node) => waiting.has(args.ticket) ? {} : handlerOf(handlers, 'cancel')(args, node),
     'role': async (args, node) => {
-      const answer = await asked(handlers, 'role')(args, node);
+      const answer = await handlerOf(handlers, 'role')(args, node);
       lockOf(node).cutover = null;
       return answer;
     },
@@ -137,15 +137,17 @@ function oneCallAtATime(handlers: OperationHandlers): OperationHandlers {
   for (const op of ['cutover.step', 'cutover.poll', 'cutover.expire', 'cutover.drop'] as const) {
     Object.assign(wrapped, { [op]: async (args: { readonly call: string }, node: string): Promise<OperationAnswer<typeof op>> => {
       if (waiting.has(args.call)) return { phase: 'idle', answer: { is: 'not-appended', reasons: ['call-expired'] } };
-      const answer = await asked(handlers, op)(args, node);
-      ended(node, answer);
+      const answer = await handlerOf(handlers, op)(args, node);
+      unlockIfAnswered(node, answer);
       return answer;
     } });
   }
   return { ...handlers, ...wrapped };
 }
 
-/** If the caller of a cutover leaves between the drain and the append, the gate stays closed until the node starts again. */
+/**
+ * `gateLeftClosed`: if a cutover is cancelled between the drain and the append, the gate stays closed until a restart.
+ */
 function gateLeftClosed(handlers: OperationHandlers): OperationHandlers {
   const drained = new Set<string>();
   const closed = new Set<string>();
@@ -153,31 +155,31 @@ function gateLeftClosed(handlers: OperationHandlers): OperationHandlers {
     ...handlers,
     'open': (args, node) => {
       closed.delete(node);
-      return asked(handlers, 'open')(args, node);
+      return handlerOf(handlers, 'open')(args, node);
     },
     'cutover.step': async (args, node) => {
-      const answer = await asked(handlers, 'cutover.step')(args, node);
+      const answer = await handlerOf(handlers, 'cutover.step')(args, node);
       if ('phase' in answer && answer.phase === 'drained') drained.add(args.call);
       else drained.delete(args.call);
       return answer;
     },
     'cutover.drop': (args, node) => {
       drained.delete(args.call);
-      return asked(handlers, 'cutover.drop')(args, node);
+      return handlerOf(handlers, 'cutover.drop')(args, node);
     },
     'cutover.expire': (args, node) => {
       if (drained.delete(args.call)) closed.add(node);
-      return asked(handlers, 'cutover.expire')(args, node);
+      return handlerOf(handlers, 'cutover.expire')(args, node);
     },
     'propose': (args, node) => {
       if (closed.has(node)) throw new Refused([WAITS]);
-      return asked(handlers, 'propose')(args, node);
+      return handlerOf(handlers, 'propose')(args, node);
     },
   };
 }
 
-/** A handler that the reference has. */
-const asked = <Op extends keyof OperationHandlers>(handlers: OperationHandlers, op: Op): NonNullable<OperationHandlers[Op]> => {
+/** Returns the handler of an operation. @throws Error if there is none */
+const handlerOf = <Op extends keyof OperationHandlers>(handlers: OperationHandlers, op: Op): NonNullable<OperationHandlers[Op]> => {
   const handler = handlers[op];
   if (handler === undefined) throw new Error(`the reference does not answer "${op}"`);
   return handler;

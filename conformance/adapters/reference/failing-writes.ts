@@ -1,24 +1,24 @@
 /**
- * A disk that stops taking writes while its node lives, as a full one does: what `disk.fail` of the protocol asks for. A write that fails changes
- * nothing; everything is read as before.
+ * Implements `disk.fail` of the protocol: a disk that rejects writes while its node runs, as a full disk does. A failed
+ * write changes nothing, and reads keep working.
  */
 import { basename } from 'node:path';
 import { REPLICA_LAYOUT } from '../../../src/node/replica-paths.js';
 import type { OperationArgs } from '../../protocol/operations.js';
 import type { Disk } from './machine.js';
 
-type Written = OperationArgs<'disk.fail'>['what'];
-type Stored = Exclude<Written, 'sidecar'>;
+type WriteTarget = OperationArgs<'disk.fail'>['what'];
+type StoreName = Exclude<WriteTarget, 'sidecar'>;
 
-/** What of one node cannot be written, across its starts. */
+/** The write failures that are injected into one node. They outlast its restarts. */
 export class FailingWrites {
-  /** By what is written, how many more writes are done. */
-  readonly #left = new Map<Written, number>();
+  /** For each target of `disk.fail`, the number of writes that still succeed. */
+  readonly #left = new Map<WriteTarget, number>();
   #failed = 0;
-  /** What each write of a store waits for. A race sets it: a virtual disk would answer at once. */
-  latency: ((store: Stored) => Promise<void>) | null = null;
+  /** Delays each write of a store. Races set it, since a virtual disk would otherwise answer at once. */
+  latency: ((store: StoreName) => Promise<void>) | null = null;
 
-  fail(what: Written, from: number): void {
+  fail(what: WriteTarget, from: number): void {
     this.#left.set(what, from - 1);
   }
 
@@ -30,8 +30,8 @@ export class FailingWrites {
     return answer;
   }
 
-  /** @throws Error with the code of a full disk */
-  write(what: Written): void {
+  /** Call this before each write. @throws Error with the code ENOSPC if the write has to fail */
+  write(what: WriteTarget): void {
     const left = this.#left.get(what);
     if (left === undefined) return;
     if (left === 0) {
@@ -43,9 +43,9 @@ export class FailingWrites {
 }
 
 const SIDECAR = `${basename(REPLICA_LAYOUT.sidecar)}.`;
-const STORES: Readonly<Record<string, Stored>> = { [REPLICA_LAYOUT.log]: 'log', [REPLICA_LAYOUT.fsm]: 'fsm' };
+const STORES: Readonly<Record<string, StoreName>> = { [REPLICA_LAYOUT.log]: 'log', [REPLICA_LAYOUT.fsm]: 'fsm' };
 
-/** The disk of a node, some writes to which fail. A sidecar is written under a temporary name first. */
+/** Wraps a disk so that `writes` can fail its writes. A sidecar write fails when its temporary file is created. */
 export function failingDisk(disk: Disk, writes: FailingWrites): Disk {
   const { files } = disk;
   return {

@@ -1,6 +1,6 @@
 /**
- * What the subcommands of `cutcheck admin` share: the way to the node, the exit codes, and the group that a call is about. Puts and gets are about one group; every
- * other call is made for each, one after the other.
+ * The code that the subcommands of `cutcheck admin` share: their options, the connection, and the exit codes. On a node
+ * with several Raft groups, a put or get goes to one group, and any other call to each group in turn.
  */
 import type { Command } from 'commander';
 import { status } from '@grpc/grpc-js';
@@ -32,13 +32,13 @@ Exit codes:
   6    the result is indeterminate: the call may still take effect, or it failed for some groups. Check with "status" before you retry: "rotate-dek" is not idempotent
   70   an internal error of cutcheck`;
 
-/** What a subcommand has of its node. */
+/** The clients with which a subcommand calls its group. */
 export interface Session {
   readonly operator: Operator;
   readonly client: GroupClient;
 }
 
-/** Makes a subcommand with the options that all of them have. */
+/** Returns a function that adds a subcommand with the common options. */
 export const callsOf = (admin: Command) => (name: string, description: string): Command => tlsOptions(admin.command(name).description(description))
   .addOption(addressOption('--endpoint', 'address of the node, or a comma-separated list of members of its group'))
   .option('--group <name>', 'the group, where the node has several (default: a for "put", "get" and "client"; for other calls each of them, one after the other)', groupOf)
@@ -48,15 +48,21 @@ export const callsOf = (admin: Command) => (name: string, description: string): 
 
 type Ask<Flags, Arguments extends (string | undefined)[]> = (session: Session, flags: Flags, ...given: Arguments) => Promise<Answer>;
 
-/** The action of a subcommand about one group: connects, asks, prints, and turns what failed into its exit code. */
-export const asked = <Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags, Arguments>) => acting(ask, () => Promise.resolve([]));
+/**
+ * Builds the action of a subcommand for one group: it connects, calls `ask`, and prints the answer or sets the exit
+ * code.
+ */
+export const asked = <Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags, Arguments>) => actionOf(ask, () => Promise.resolve([]));
 
-/** The same for each group. @param asksAll a group counts that any member has; left out: those of the member that answers */
-export const askedOfEach = <Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags, Arguments>, { asksAll = false } = {}) => acting(ask, asksAll ? viewsOfAll : viewOfOne);
+/**
+ * Like `asked`, but calls `ask` for each group.
+ * @param asksAll get the list of groups from all members, and not only from the one that answers first
+ */
+export const askedOfEach = <Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags, Arguments>, { asksAll = false } = {}) => actionOf(ask, asksAll ? viewsOfAll : viewOfOne);
 
-function acting<Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags, Arguments>, viewsAt: (client: GroupClient) => Promise<readonly GroupView[]>) {
+function actionOf<Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags, Arguments>, viewsAt: (client: GroupClient) => Promise<readonly GroupView[]>) {
   return async (...all: unknown[]): Promise<void> => {
-    // Commander hands over the arguments, then the flags, then the command.
+    // Commander passes the arguments, then the flags, then the command.
     const [given, flags, command] = [all.slice(0, -2) as Arguments, all.at(-2) as Flags & Common, all.at(-1) as Command];
     const addresses = addressesOf(addressSource('--endpoint', command), flags.endpoint);
     const options = { tls: tlsOf(flags), timeoutMs: flags.timeout };
@@ -72,25 +78,25 @@ function acting<Flags, Arguments extends (string | undefined)[]>(ask: Ask<Flags,
       }
       const views = flags.group === undefined ? await viewsAt(client) : [];
       const groups = groupsIn(views);
-      if (groups.length > 1) return await askEach(groups, (group) => new GroupClient(placesOf(client, views), { ...options, group }), answerAt, flags.json === true);
-      const told = await answerOf(() => answerAt(client));
-      if (typeof told === 'number') process.exitCode = told;
-      else printAnswer(told, flags.json === true);
+      if (groups.length > 1) return await callEachGroup(groups, (group) => new GroupClient(memberAddresses(client, views), { ...options, group }), answerAt, flags.json === true);
+      const result = await answerOrExitCode(() => answerAt(client));
+      if (typeof result === 'number') process.exitCode = result;
+      else printAnswer(result, flags.json === true);
     } finally {
       client.close();
     }
   };
 }
 
-/** Makes a call for one group after the other, also behind one where it fails. Each line begins with its group. */
-async function askEach(groups: readonly string[], clientOf: (group: string) => GroupClient, answerAt: (client: GroupClient) => Promise<Answer>, asJson: boolean): Promise<void> {
+/** Makes the call for each group in turn, and continues after a failure. Each output line begins with its group. */
+async function callEachGroup(groups: readonly string[], clientOf: (group: string) => GroupClient, answerAt: (client: GroupClient) => Promise<Answer>, asJson: boolean): Promise<void> {
   const [answers, failed]: [object[], Map<string, number>] = [[], new Map()];
   for (const group of groups) {
     const client = clientOf(group);
-    const told = await answerOf(() => answerAt(client), `group ${group}: `).finally(() => client.close());
-    if (typeof told === 'number') failed.set(group, told);
-    else if (asJson) answers.push({ group, ...jsonOf(told.json) });
-    else if ('lines' in told) printLines(told.lines.map((line) => `group=${group} ${line}`));
+    const result = await answerOrExitCode(() => answerAt(client), `group ${group}: `).finally(() => client.close());
+    if (typeof result === 'number') failed.set(group, result);
+    else if (asJson) answers.push({ group, ...jsonOf(result.json) });
+    else if ('lines' in result) printLines(result.lines.map((line) => `group=${group} ${line}`));
   }
   if (asJson) printJson({ groups: answers });
   if (failed.size === 0) return;
@@ -99,8 +105,8 @@ async function askEach(groups: readonly string[], clientOf: (group: string) => G
   if (failed.size < groups.length) tell(`succeeded for ${groups.filter((group) => !failed.has(group)).join(', ')}; failed for ${[...failed.keys()].join(', ')}. Repeat the command to retry the failed groups`);
 }
 
-/** What a call comes to: its answer, or the exit code of a failure, which is told. */
-async function answerOf(ask: () => Promise<Answer>, about = ''): Promise<Answer | number> {
+/** Returns the answer of a call. If the call fails, it prints the error, and returns the exit code. */
+async function answerOrExitCode(ask: () => Promise<Answer>, about = ''): Promise<Answer | number> {
   try {
     return await ask();
   } catch (error) {
@@ -110,7 +116,7 @@ async function answerOf(ask: () => Promise<Answer>, about = ''): Promise<Answer 
   }
 }
 
-/** What the member says that answers; nothing where another server does. */
+/** Returns one member's view of the group, or no view if the call fails, as it does on a server of another kind. */
 async function viewOfOne(client: GroupClient): Promise<readonly GroupView[]> {
   try {
     return [(await client.call(groupService, 'Members', {})).response];
@@ -123,16 +129,18 @@ async function viewOfOne(client: GroupClient): Promise<readonly GroupView[]> {
 const viewsOfAll = async (client: GroupClient): Promise<readonly GroupView[]> =>
   (await askAll(client.addresses, (address) => client.node(address))).flatMap(({ view }) => view ?? []);
 
-/** The groups of the member that has most; none: each has one. */
+/** Returns the longest list of groups that a member reports. It is empty if every member has a single group. */
 const groupsIn = (views: readonly GroupView[]): readonly string[] =>
   views.reduce<readonly string[]>((most, { groups = [] }) => groups.length > most.length ? groups : most, []);
 
-/** Where the members are, the nearest first: one that was not asked may have a group that the others lack. */
-function placesOf({ nearest: [first, ...others] }: GroupClient, views: readonly GroupView[]): readonly [Address, ...Address[]] {
-  const told = views.flatMap(({ members }) => members.flatMap(({ address }) => address === '' ? [] : [addressOf('address of a member', address)]));
-  const places = new Map([first, ...others, ...told].map((address) => [addressText(address), address]));
-  places.delete(addressText(first));
-  return [first, ...places.values()];
+/**
+ * Lists the addresses of all members, the current target first: a group may exist only on a member that was not given.
+ */
+function memberAddresses({ nearest: [first, ...others] }: GroupClient, views: readonly GroupView[]): readonly [Address, ...Address[]] {
+  const advertised = views.flatMap(({ members }) => members.flatMap(({ address }) => address === '' ? [] : [addressOf('address of a member', address)]));
+  const byText = new Map([first, ...others, ...advertised].map((address) => [addressText(address), address]));
+  byText.delete(addressText(first));
+  return [first, ...byText.values()];
 }
 
 export function numberOf(what: string, text: string, most: number): number {

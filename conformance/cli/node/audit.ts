@@ -1,4 +1,4 @@
-/** `cutcheck audit FILES`: judges what a cluster has left behind, and starts nothing. */
+/** `cutcheck audit FILES`: checks exported logs, sidecars and client histories, without a running cluster. */
 import type { Command } from 'commander';
 import { count } from '../../../spec/common/text.js';
 import { printJson, printLines } from '../../shared/print.js';

@@ -1,23 +1,27 @@
-/** Keys and values are bytes; here they come in and go out as they are. */
+/** Input and output of keys and values, which are arbitrary bytes. */
 import { isUtf8 } from 'node:buffer';
 import { createReadStream, readFileSync } from 'node:fs';
 import { InputError } from '../../../spec/common/errors.js';
 import { systemCode } from '../../../src/base/errors.js';
 
-/** A member of this name where they are text, and one that says `_base64` where they are not. */
+/** Returns the JSON field `name` if the bytes are valid UTF-8, and otherwise the field `name_base64`. */
 export const bytesAsJson = (name: string, bytes: Uint8Array): Readonly<Record<string, string>> =>
   isUtf8(bytes) ? { [name]: Buffer.from(bytes).toString() } : { [`${name}_base64`]: Buffer.from(bytes).toString('base64') };
 
-/** What a terminal can be sent: it obeys control characters, so that other bytes than text without them are shown in hex. */
+/** Formats bytes for a terminal: as text if they are UTF-8 without control characters, and otherwise in hex. */
 export const bytesAsText = (bytes: Uint8Array): string => {
   const text = Buffer.from(bytes).toString();
   return isUtf8(bytes) && !CONTROL.test(text) ? text : `hex ${Buffer.from(bytes).toString('hex')}`;
 };
 
-/** Marks that turn the direction of a text among them. */
+/** Control characters other than tab and line feed, and the bidi controls, which can reorder the displayed text. */
 const CONTROL = /[^\P{Cc}\t\n]|[\u202a-\u202e\u2066-\u2069]/u;
 
-/** What a file holds. @throws InputError */
+/**
+ * Reads a file.
+ * @param flag the option that named it, for the message
+ * @throws InputError
+ */
 export function bytesOf(flag: string, path: string): Buffer {
   try {
     return readFileSync(path);
@@ -26,7 +30,7 @@ export function bytesOf(flag: string, path: string): Buffer {
   }
 }
 
-/** The same; "-" is standard input. Null if it is longer than `most`: the rest is not read. @throws InputError */
+/** Reads a file, or stdin for "-". Stops and returns null once it exceeds `most` bytes. @throws InputError */
 export async function bytesUpTo(flag: string, path: string, most: number): Promise<Buffer | null> {
   try {
     const chunks: Buffer[] = [];

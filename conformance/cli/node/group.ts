@@ -1,4 +1,4 @@
-/** `cutcheck group DIR`: three nodes on this machine, each a process of its own. */
+/** `cutcheck group DIR`: runs a group of three nodes on this machine, each in its own process. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ import { addressOption, addressSource, compositionOption, groupsOption } from '.
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 const NOT_STARTED = 1;
-/** A node that has not stopped by then is killed: every write that it has acknowledged is on its disk. */
-const PATIENCE_MS = 10_000;
+/** A node that has not exited this long after SIGTERM is killed. That is safe: acknowledged writes are on its disk. */
+const STOP_TIMEOUT_MS = 10_000;
 
 const HELP = `
 It prints "endpoint=" with the addresses of all three, for the option --endpoint of "cutcheck admin", and "ready" for each node with its process id. It
@@ -55,12 +55,12 @@ async function serve(directory: string, { listen, composition, groups }: { reado
     ...composition === 'repaired' ? [] : ['--composition', composition],
   ]);
 
-  let stops = false;
+  let isStopping = false;
   const nodes: ChildProcess[] = [];
   const stop = (): void => {
-    stops = true;
+    isStopping = true;
     for (const node of nodes) node.kill('SIGTERM');
-    setTimeout(() => { for (const node of nodes) node.kill('SIGKILL'); }, PATIENCE_MS).unref();
+    setTimeout(() => { for (const node of nodes) node.kill('SIGKILL'); }, STOP_TIMEOUT_MS).unref();
   };
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop);
   const ended = commands.map((command, at) => {
@@ -75,7 +75,7 @@ async function serve(directory: string, { listen, composition, groups }: { reado
     return new Promise<void>((resolve) => {
       node.on('close', (code, signal) => {
         resolve();
-        if (stops) return;
+        if (isStopping) return;
         tell(`${name} exited (${signal ?? code}). To start it again: ${shellWords(['cutcheck', ...command])}`);
         if (ready) return;
         process.exitCode = NOT_STARTED;

@@ -1,4 +1,6 @@
-/** `cutcheck admin client`: writes and reads as lines of JSON, many at a time, for programs that make many calls. */
+/**
+ * `cutcheck admin client`: serves concurrent calls as JSON Lines, so that a program need not start a process for each.
+ */
 import type { Command } from 'commander';
 import { printJsonLine } from '../../shared/print.js';
 import { CallFailed } from '../../../src/server/client.js';
@@ -18,7 +20,7 @@ A line of standard input is a call, and a line of standard output its answer. An
 
 interface Line { readonly id?: unknown; readonly write?: unknown; readonly value?: unknown; readonly read?: unknown; readonly cutover?: unknown; readonly encrypt_storage?: unknown; readonly leader?: unknown; readonly lead?: unknown }
 
-/** @param admin the command whose subcommand it becomes */
+/** Adds the subcommand to `admin`. */
 export function registerLines(admin: Command): void {
   callsOf(admin)('client', 'take writes and reads as lines of JSON, until standard input ends').addHelpText('after', HELP).action(asked(async ({ client, operator }) => {
     const answer = async (text: string): Promise<object> => {
@@ -58,7 +60,7 @@ export function registerLines(admin: Command): void {
     const calls = new Set<Promise<void>>();
     for await (const text of linesOf(process.stdin)) {
       if (text.trim() === '') continue;
-      const call = answer(text).then((told) => { printJsonLine(told); });
+      const call = answer(text).then((reply) => { printJsonLine(reply); });
       calls.add(call);
       void call.finally(() => calls.delete(call));
     }

@@ -1,4 +1,4 @@
-/** `cutcheck admin members` and its like: who belongs to a group, and how that changes. */
+/** The subcommands of `cutcheck admin` that show and change the membership of a group. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { tell } from '../../shared/exit.js';
@@ -12,13 +12,13 @@ import { CHANGE, groupService } from '../../../src/server/services.js';
 import { answerLines } from './admin-text.js';
 import { askedOfEach, callsOf, REFUSED } from './asked.js';
 
-const AGAIN_MS = 200;
-/** How far a new member is stands on stderr after this time, and then after twice as long each time. */
-const SAYS_MS = 2_000;
-/** Of a line that is printed. */
-const LONGEST = 1_000;
+const RETRY_MS = 200;
+/** The delay before the first progress line of `add-member`. It doubles after each line. */
+const FIRST_PROGRESS_MS = 2_000;
+/** The maximum length of a printed problem. */
+const MAX_LINE_LENGTH = 1_000;
 
-/** @param admin the command whose subcommands they become */
+/** Adds the subcommands to `admin`. */
 export function registerMembers(admin: Command): void {
   const call = callsOf(admin);
   const change = async (client: GroupClient, what: keyof typeof CHANGE, id: string, address = ''): Promise<bigint> =>
@@ -37,7 +37,7 @@ export function registerMembers(admin: Command): void {
       lines: [
         `${outcome} leader=${leader ?? 'none'}`,
         ...members.map(({ id, address, role, reached, behind }) => `id=${id} address=${address} role=${role} reached=${reached} behind=${behind ?? 'unknown'}`),
-        ...problems.map((problem) => printable(problem, LONGEST)),
+        ...problems.map((problem) => printable(problem, MAX_LINE_LENGTH)),
       ],
       json: { outcome, leader, members, problems },
     };
@@ -48,7 +48,7 @@ export function registerMembers(admin: Command): void {
     .action(askedOfEach(async ({ client }, { learner = false, timeout }: { learner?: boolean; timeout: number }, text: string) => {
       const { name, address } = peerOf('add-member', text);
       const added = await change(client, 'add', name, addressText(address));
-      const voter = learner ? null : await promoted(client, name, timeout, () => change(client, 'promote', name));
+      const voter = learner ? null : await promoteWhenCaughtUp(client, name, timeout, () => change(client, 'promote', name));
       return answerLines('added', { id: name, role: learner ? 'learner' : 'voter', applied_index: voter ?? added });
     }));
 
@@ -56,7 +56,7 @@ export function registerMembers(admin: Command): void {
     .action(askedOfEach(async ({ client }, _flags, id: string) => {
       const applied = await change(client, 'remove', id);
       if (applied > 0n) return answerLines('removed', { id, applied_index: applied });
-      // Removed earlier, or never there: a slip in the id must not read as done.
+      // The id was not a member. Say so, since a mistyped id must not look like a success.
       const { response: { members } } = await client.call(groupService, 'Members', {});
       return answerLines('not-a-member', { id, members: members.map((member) => member.id).join(), applied_index: applied });
     }));
@@ -67,10 +67,13 @@ export function registerMembers(admin: Command): void {
   }));
 }
 
-/** A learner that has not caught up yet is asked again, for as long as it comes nearer. How far it is stands on stderr. */
-async function promoted(client: GroupClient, name: string, timeout: number, promote: () => Promise<bigint>): Promise<bigint> {
+/**
+ * Retries the promotion of a learner until it has caught up, and prints its progress to stderr. The timeout restarts
+ * whenever the learner's match index advances.
+ */
+async function promoteWhenCaughtUp(client: GroupClient, name: string, timeout: number, promote: () => Promise<bigint>): Promise<bigint> {
   const begun = performance.now();
-  let [last, deadline, silentMs] = ['', begun + timeout, SAYS_MS];
+  let [last, deadline, nextProgressMs] = ['', begun + timeout, FIRST_PROGRESS_MS];
   for (;;) {
     try {
       return await promote();
@@ -78,18 +81,19 @@ async function promoted(client: GroupClient, name: string, timeout: number, prom
       if (!(error instanceof CallFailed) || error.outcome !== 'not-appended' || !/^(member-|configuration-)/.test(error.message)) throw error;
       const { response: { applied, members } } = await client.call(groupService, 'Members', {});
       const { has = 0n, installs = false } = members.find(({ id }) => id === name) ?? {};
-      // A leader of an earlier version says it in its refusal alone.
-      const now = has > 0n ? `${has}` : /got (\S+)$/.exec(error.message)?.[1] ?? '';
-      // A member that has a snapshot puts it on its disk, and says nothing meanwhile: that takes about as long as the way there.
+      // A leader of an earlier version reports the match index only in the text of its refusal.
+      const matchIndex = has > 0n ? `${has}` : /got (\S+)$/.exec(error.message)?.[1] ?? '';
+      // A learner shows no progress while it writes a snapshot to disk. Allow as long for that as the transfer has
+      // taken.
       if (installs) deadline = 2 * performance.now() - begun + timeout;
-      else if (now !== last) deadline = Math.max(deadline, performance.now() + timeout);
-      last = now;
-      if (performance.now() + AGAIN_MS > deadline) throw error;
-      if (performance.now() > begun + silentMs && (installs || has > 0n)) {
+      else if (matchIndex !== last) deadline = Math.max(deadline, performance.now() + timeout);
+      last = matchIndex;
+      if (performance.now() + RETRY_MS > deadline) throw error;
+      if (performance.now() > begun + nextProgressMs && (installs || has > 0n)) {
         tell(`after ${Math.round((performance.now() - begun) / 1_000)} s ${name} ${installs ? 'is receiving a snapshot' : `has replicated up to index ${has} of ${applied}`}`);
-        silentMs *= 2;
+        nextProgressMs *= 2;
       }
-      await after(AGAIN_MS);
+      await after(RETRY_MS);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** `cutcheck rehearse FILE`: runs a cluster, cuts it over under faults, and judges it from outside. */
+/** `cutcheck rehearse FILE`: runs a real cluster through a cutover under faults, and checks it as a black box. */
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../../spec/common/errors.js';
 import { didYouMean } from '../../shared/nearest.js';
@@ -38,7 +38,7 @@ export function register(program: Command): void {
     .option('--any-address', 'allow commands that name addresses of other machines')
     .addHelpText('after', HELP)
     .action(async (file: string, { init, example, list, faults, seed, for: forMs, repeat, out, anyAddress = false, cutoverTakes, keep = false, jobs }: Flags, command: Command) => {
-      // Loaded here, since a node that starts has no use for it.
+      // Imported lazily, so that the other commands start faster.
       const { writeExample, writeExampleOf } = await import('../../rehearse/config/example.js');
       const { listFaults, run } = await import('../../rehearse/main.js');
       const { faultNames, usualFaults } = await import('../../rehearse/faults/faults.js');

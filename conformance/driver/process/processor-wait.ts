@@ -1,9 +1,9 @@
-/** How long a process was ready to run and did not get a processor: on a busy machine that is no fault of its own. */
+/** Measures how long a process was runnable but waited for a CPU. On a busy machine, that time is not its fault. */
 import { readFileSync } from 'node:fs';
 
 const NANOSECONDS = 1e6;
 
-/** In ms since the process began; 0 where the system does not tell (all but Linux). The second number of `schedstat` is the time in the queue. */
+/** Returns the total wait in ms, from the second field of Linux's `schedstat`. On other systems it returns 0. */
 export function processorWait(pid: number | 'self'): number {
   try {
     return Number(readFileSync(`/proc/${pid}/schedstat`, 'latin1').split(' ')[1]) / NANOSECONDS || 0;

@@ -1,4 +1,6 @@
-/** The expected result of each configuration of a user's specs: a file beside the specs, written by `cutcheck check --record`. */
+/**
+ * The JSON file with the expected result of each configuration of a user's specs. `cutcheck check --record` writes it.
+ */
 import { z } from 'zod';
 import type { TlcResult } from './result.js';
 
@@ -14,16 +16,21 @@ export type ExpectedRow = z.infer<typeof row>;
 export const expectedFile = z.strictObject({ $schema: z.string().optional(), configurations: z.array(row).min(1) });
 export type ExpectedFile = z.infer<typeof expectedFile>;
 
-/** At a false ASSUME, TLC looks at no state. One that cannot be evaluated has the same exit code, and says nothing about the spec. */
+/**
+ * A false ASSUME is a result about the spec. TLC exits with the same code for one that it cannot evaluate, which is
+ * not.
+ */
 const falseAssume = ({ verdict, problem }: TlcResult): boolean => verdict === 'broken' && /^Assumption .* is false/.test(problem ?? '');
 
-/** TLC has said something about the spec. */
+/** Did TLC reach a result about the spec, rather than fail as a tool? */
 export const gaveResult = (result: TlcResult): boolean => result.verdict !== 'broken' || falseAssume(result);
 
-/** A temporal property without its name: in files of earlier versions it stands for each. */
+/**
+ * The name of an unidentified temporal property. Files of earlier versions use it for all, so it matches any of them.
+ */
 const TEMPORAL = 'a temporal property';
 
-/** A verdict in two or three words. */
+/** Formats a result as the field `result` has it, such as `holds` or `breaks NAME`. */
 export function wordsOfResult(result: TlcResult): string {
   const { verdict, violated, problem } = result;
   if (falseAssume(result)) return 'breaks an assumption';
@@ -34,7 +41,7 @@ export function wordsOfResult(result: TlcResult): string {
   return `breaks ${violated?.name ?? TEMPORAL}`;
 }
 
-/** How a result differs from what was expected; null: it does not. */
+/** Describes how a result differs from the expected one. Returns null if they match. */
 export function differenceOf({ result, states, steps }: ExpectedRow, got: TlcResult): string | null {
   const words = wordsOfResult(got);
   if (!gaveResult(got)) return words;
@@ -47,7 +54,10 @@ export function differenceOf({ result, states, steps }: ExpectedRow, got: TlcRes
   return wrong.length === 0 ? null : wrong.join('; ');
 }
 
-/** The same row with what came; without a result, the row as it was. The length of a counterexample to a temporal property depends on the run. */
+/**
+ * Returns the row updated with a result, or unchanged if TLC gave none. A liveness counterexample gets no `steps`,
+ * since its length varies from run to run.
+ */
 export function recordedRow(row: ExpectedRow, got: TlcResult): ExpectedRow {
   if (!gaveResult(got)) return row;
   const { module, config } = row;

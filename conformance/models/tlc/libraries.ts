@@ -1,13 +1,13 @@
 /**
- * Modules that are not the model's own: folders, jars, and the community modules, which are fetched once. And the pre-release of TLC, of which some of them
- * have need.
+ * Locates the TLA+ libraries of a model: the user's folders and jars, and the community modules. These are downloaded
+ * once, as is the pre-release of TLC that they need.
  */
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { byAddress, cacheFolder, hashOf, keep, PROXY_HINT, sha256, wrongHash } from './download.js';
 import { SetUpError } from './errors.js';
 
-/** A file that is fetched; its hash, where the address always has the same one. */
+/** A file to download. `sha256` is null if the content at the address changes, as that of a pre-release does. */
 export interface Fetched { readonly address: string; readonly file: string; readonly sha256: string | null }
 
 export const COMMUNITY: Fetched = {
@@ -18,20 +18,20 @@ export const PRE_RELEASE: Fetched = { address: 'https://github.com/tlaplus/tlapl
 
 export interface Fetching {
   readonly env?: NodeJS.ProcessEnv | undefined;
-  /** Told before something is fetched, and of what is kept. */
+  /** Receives a progress message before a download, and the hash of a file that is not pinned. */
   readonly onFetch?: ((sentence: string) => void) | undefined;
 }
 
 /**
- * The path of a file in the cache, which it comes to where it is not there.
+ * Returns the path of a file in the cache, and downloads it first if it is missing or has the wrong hash.
  *
- * @param url what stands in the place of the known address
+ * @param url overrides the default address
  * @throws SetUpError
  */
 export async function fetched({ address, file, sha256: expected }: Fetched, url: string | undefined, { env, onFetch }: Fetching): Promise<string> {
   const path = join(cacheFolder(env), file);
-  const there = await hashOf(path);
-  if (there !== null && (expected ?? there) === there) return path;
+  const cachedHash = await hashOf(path);
+  if (cachedHash !== null && (expected ?? cachedHash) === cachedHash) return path;
   onFetch?.(`downloading ${file}, once`);
   const bytes = await byAddress(url || address).catch((error: unknown) => {
     throw new SetUpError('NO_JAR', `${file} could not be downloaded (${error instanceof Error ? error.message : String(error)}): download it yourself, and name it with --lib or --jar. ${PROXY_HINT}`);
@@ -43,11 +43,16 @@ export async function fetched({ address, file, sha256: expected }: Fetched, url:
   return kept;
 }
 
-/** Another TLC than the one that `findJar` finds: a file, or the pre-release. Undefined: none was chosen. @throws SetUpError */
+/**
+ * Returns the TLC jar that the user chose: a file, or the pre-release. Undefined leaves it to `findJar`.
+ * @throws SetUpError
+ */
 export const chosenJar = async (jar: string | null, preRelease: boolean, onFetch: Fetching['onFetch']): Promise<string | undefined> =>
   jar ?? (preRelease ? await fetched(PRE_RELEASE, process.env['TLA2TOOLS_1_8_URL'], { onFetch }) : undefined);
 
-/** The community modules link only against the pre-release. So they choose it and say so, unless a TLC was named. */
+/**
+ * The community modules link only against the pre-release. Returns true, and tells the user, unless a TLC was chosen.
+ */
 export function communityChoosesTlc(jar: string | null, preRelease: boolean, tell: (sentence: string) => void): boolean {
   if (preRelease || jar !== null || (process.env['TLA2TOOLS_JAR'] ?? '') !== '') return false;
   tell('--with community: using TLC 1.8, which these modules need; --jar names another build');
@@ -55,9 +60,9 @@ export function communityChoosesTlc(jar: string | null, preRelease: boolean, tel
 }
 
 /**
- * Folders and jars with modules as the class path has them, where TLC finds modules from any working directory.
+ * Splits lists of folders and jars into absolute class path entries, which work from any directory.
  *
- * @throws SetUpError for one that is not there
+ * @throws SetUpError if one does not exist
  */
 export const librariesOf = (paths: readonly string[]): readonly string[] => paths.flatMap((each) => each.split(delimiter)).filter((each) => each !== '').map((path) => {
   if (!existsSync(path)) throw new SetUpError('NO_JAR', `--lib: expected a folder or a jar with modules, got ${path}, which does not exist`);

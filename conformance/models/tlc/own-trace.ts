@@ -1,10 +1,10 @@
 /**
- * Compares the events of a user's program with the user's own model.
+ * Trace validation: checks the events of a user's program against the user's own model.
  *
- * The events become the module TraceData, with the operator `Trace`, a sequence of records. The module given extends it, walks through it, and prints
- * `<<"explained", number>>` for each event that a behaviour explains, and `<<"differs", number, what, value>>` where it has another value.
- * Any other file named TraceData is ignored. An empty object becomes `<<>>`. A field that is named like a keyword is
- * read as `Trace[at]["IF"]`.
+ * The events become the module TraceData, whose operator `Trace` is a sequence of records. The user's module extends
+ * it, steps through it, and prints `<<"explained", number>>` for each event that a behaviour matches, or `<<"differs",
+ * number, what, value>>` where the model has another value. Any other file named TraceData is ignored. An empty object
+ * becomes `<<>>`. A field that is named like a keyword is read as `Trace[at]["IF"]`.
  */
 import { z } from 'zod';
 import { InputError } from '../../../spec/common/errors.js';
@@ -14,13 +14,13 @@ import type { TlcRun } from './run.js';
 import { runOnTraceData } from './trace-data.js';
 import { SMALLEST_INTEGER, tlaText, tlaValue, type TlaValue } from './values.js';
 
-/** What a trace module prints of an event. */
+/** Matches the two tuples that a trace module prints. */
 export const PRINTED = /^<< ?"(explained|differs)", (\d+)(?:, "([^"]*)", (.*?))? ?>>$/;
 
-/** An event that a model explains, or a value that it has otherwise. */
+/** One such tuple. `at` is the number of the event, and `model` the value that the model has for `what`. */
 export interface Printed { readonly kind: 'explained' | 'differs'; readonly at: number; readonly what: string; readonly model: string }
 
-/** Reads what a trace module prints, line by line. TLC breaks a long value over several lines, and only the last one ends with `>>`. */
+/** Returns a line handler that parses these tuples. TLC wraps a long one, and only its last line ends with `>>`. */
 export function printedReader(take: (printed: Printed) => void): (line: string) => void {
   let before = '';
   return (line) => {
@@ -37,7 +37,7 @@ const MAX_DEPTH = 50;
 /** TLC's lexer reads only Latin-1. A backquote begins a passage that swallows the closing quote. */
 const UNREADABLE = /[^\t\n\f\r -_a-~\u00a0-\u00ff]/u;
 
-/** The first part of a value that TLC cannot hold, as "field: what was expected, and what came". */
+/** Describes the first part of a value that TLC cannot represent, or returns undefined. */
 function problemIn(value: unknown, path: readonly string[]): string | undefined {
   const at = (problem: string): string => `${printable(path.join('.'), 100)}: ${problem}`;
   if (value === null) return at('expected a value, got null, which TLA+ does not have; leave the field out');
@@ -56,7 +56,7 @@ function problemIn(value: unknown, path: readonly string[]): string | undefined 
     .find((problem) => problem !== undefined);
 }
 
-/** One event a line. @throws InputError */
+/** Parses events from JSON Lines. @throws InputError */
 export function eventsOf(name: string, text: string): TlaValue[] {
   const found = text.split(/\r\n?|\n/).flatMap((line, at) => {
     if (line.trim() === '') return [];
@@ -71,13 +71,13 @@ export function eventsOf(name: string, text: string): TlaValue[] {
 }
 
 export interface Explained {
-  /** How many events were explained from the first on. */
+  /** The length of the longest prefix of the events that the model matches. */
   readonly explained: number;
-  /** What the model has otherwise at the next one. */
+  /** The model's differing values at the first unmatched event. */
   readonly differs: readonly { readonly what: string; readonly model: string }[];
   /** A property of the module that the events violate. */
   readonly breaks: string | null;
-  /** The module has printed nothing of any event. */
+  /** The module printed neither tuple for any event. */
   readonly silent: boolean;
   readonly problem: string | null;
   readonly warnings?: readonly string[];
@@ -85,13 +85,13 @@ export interface Explained {
   readonly tlc?: string | undefined;
 }
 
-/** @throws SetUpError, InputError; the reason of the signal when that ended it */
+/** Runs TLC on the events. @throws SetUpError, InputError; the abort reason if the signal ended the run */
 export async function explain(events: readonly TlaValue[], run: TlcRun): Promise<Explained> {
   const explained = new Set<number>();
   const differs = new Map<string, { at: number; what: string; model: string }>();
   const definitions = `Trace == <<\n${events.map(tlaText).join(',\n')}\n>>`;
   const { verdict, problem, violated, warnings, tlc } = await runOnTraceData(definitions, {
-    // A trace that ends is no deadlock, and another one may go on.
+    // Turn off deadlock checks: a behaviour that cannot continue is normal here, and another one may match.
     ...run, flags: ['-deadlock', ...run.flags ?? []],
     onPrinted: printedReader(({ kind, at, what, model }) => {
       if (kind === 'explained') explained.add(at);

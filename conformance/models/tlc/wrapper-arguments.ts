@@ -1,11 +1,11 @@
-/** The arguments of `tlc`, `sany` and `pcal` that are for the wrapper and for Java. All others belong to the tool. */
+/** Splits the arguments of `tlc`, `sany` and `pcal` into those for this wrapper, for Java, and for the tool itself. */
 import { SetUpError } from './errors.js';
 
 export interface Split {
   /** Folders and jars with modules. */
   readonly lib: readonly string[];
   readonly community: boolean;
-  /** Another TLC: a file, or the pre-release. */
+  /** The chosen build of TLC: a file, or the pre-release. */
   readonly jar: string | null;
   readonly preRelease: boolean;
   readonly java: readonly string[];
@@ -32,10 +32,10 @@ Exit codes:
   2, 101, 102, 103  from cutcheck: bad option, no Java, missing file, wrong SHA-256
 `;
 
-/** What else can be asked of `--with` and `--tlc`. */
+/** The only value that each of these options accepts. */
 const ONLY = { '--with': 'community', '--tlc': '1.8' } as const;
 
-/** @throws SetUpError for an option without a value, or with one that is not known */
+/** @throws SetUpError for an option with a missing or unknown value */
 export function splitArguments(args: readonly string[]): Split {
   const [lib, java, tool]: [string[], string[], string[]] = [[], [], []];
   let [jar, community, preRelease, help]: [string | null, boolean, boolean, boolean] = [null, false, false, false];

@@ -1,27 +1,27 @@
 /**
- * The log of a node that does not begin at 1: every index is moved on its way to the node, and moved back on its way from it. So scenarios,
- * checks and invariants count from 1, also when the log of the node does not. Pure.
+ * Supports stores whose log does not begin at index 1. Every index is shifted up in a request, and back down in a
+ * reply. So scenarios, checks and invariants always count from 1. Pure.
  */
 import type { OperationName } from '../../protocol/operations.js';
 
-/** Places of indexes in a message, `*` for each item of a list. */
-type Places = readonly string[];
+/** The paths of the index fields in a message. `*` stands for each item of a list. */
+type Paths = readonly string[];
 
 const ADMIN = ['applied_index', 'storage_envelope_cutover_index', 'raft_envelope_cutover_index', 'latest_applied_index', 'leader_latest_applied_index'];
-const below = (path: string): Places => ADMIN.map((name) => `${path}.${name}`);
-const CALL: Places = ['entry.index', 'answer.index'];
+const below = (path: string): Paths => ADMIN.map((name) => `${path}.${name}`);
+const CALL: Paths = ['entry.index', 'answer.index'];
 const NEXT = below('next.response');
-const STATE: Places = [
+const STATE: Paths = [
   'applied', 'cutover', 'sidecar.index', 'sidecar.cutover', 'sidecar.storage_cutover',
   'log.first', 'log.last', 'log.commit', 'tickets.*.index',
 ];
 
-const SENT: { readonly [Name in OperationName]?: Places } = {
+const SENT: { readonly [Name in OperationName]?: Paths } = {
   'append': ['entries.*.index'], 'commit': ['to'], 'apply': ['to'], 'snapshot.install': ['index', 'data'],
   'preempt': ['snapshot.index', 'snapshot.data', 'tail.*.index'],
   'admin': below('request'), 'capability': below('report'), 'sidecar.resync': below('response'),
 };
-const RECEIVED: { readonly [Name in OperationName]?: Places } = {
+const RECEIVED: { readonly [Name in OperationName]?: Paths } = {
   'open': ['results.*.index'], 'append': ['last'], 'apply': ['applied', 'results.*.index'], 'compact': ['through'],
   'state': STATE,
   'snapshot.header': ['header'], 'snapshot.take': ['index', 'data'], 'snapshot.install': ['applied'],
@@ -30,77 +30,77 @@ const RECEIVED: { readonly [Name in OperationName]?: Places } = {
   'preempt': [
     'entries.*.index', 'cutover_indexes.*', 'halted.index', 'lost_entry', 'restart.halted.index',
     'restart.*.applied', 'restart.*.cutover', 'restart.*.sidecar_index', 'restart.*.log_first',
-    ...STATE.map((place) => `restart.*.state.${place}`),
+    ...STATE.map((path) => `restart.*.state.${path}`),
   ],
   'admin': NEXT, 'capability': NEXT, 'admin.poll': NEXT, 'admin.expire': NEXT, 'members.add': NEXT,
 };
-const HALTED: Places = ['index', 'results.*.index'];
+const HALTED: Paths = ['index', 'results.*.index'];
 
-type Members = Readonly<Record<string, unknown>>;
-type Move = (value: string) => string;
+type Fields = Readonly<Record<string, unknown>>;
+type Shift = (value: string) => string;
 
-/** Moves the indexes of one run. */
+/** Shifts the indexes in the messages of one run. */
 export class FirstIndex {
-  readonly #before: bigint;
+  readonly #offset: bigint;
 
-  /** @param first the index of the first entry of a new log */
+  /** @param first the index of the first entry of a new log in the store */
   constructor(first: bigint) {
-    this.#before = first - 1n;
+    this.#offset = first - 1n;
   }
 
-  /** The arguments as the node gets them. */
-  sent(op: OperationName, args: Members): Members {
-    return moved(args, SENT[op], (value) => this.#out(value));
+  /** Returns the arguments of a request in the store's numbering. */
+  sent(op: OperationName, args: Fields): Fields {
+    return shifted(args, SENT[op], (value) => this.#toStore(value));
   }
 
-  /** An outcome of the node, as a scenario sees it. */
-  received(op: OperationName, outcome: Members): Members {
-    const [kind = '', members] = Object.entries(outcome)[0] ?? [];
-    const places = kind === 'ok' ? RECEIVED[op] : kind === 'halted' ? HALTED : undefined;
-    return { [kind]: moved(members as Members, places, (value) => this.#back(value)) };
+  /** Returns a reply in the scenario's numbering. */
+  received(op: OperationName, outcome: Fields): Fields {
+    const [kind = '', fields] = Object.entries(outcome)[0] ?? [];
+    const paths = kind === 'ok' ? RECEIVED[op] : kind === 'halted' ? HALTED : undefined;
+    return { [kind]: shifted(fields as Fields, paths, (value) => this.#toScenario(value)) };
   }
 
-  /** An index in the text of a sidecar. */
+  /** Shifts the indexes in a sidecar's JSON text into the store's numbering. */
   inText(text: string): string {
-    return text.replace(/("\w+_index": )(\d+)/g, (_, name: string, value: string) => name + this.#out(value));
+    return text.replace(/("\w+_index": )(\d+)/g, (_, name: string, value: string) => name + this.#toStore(value));
   }
 
-  /** 0 is none, and stays. */
-  #out(value: string): string {
-    return inHeader(value, (index) => index === 0n ? 0n : index + this.#before);
+  /** Index 0 means "none", and is not shifted. */
+  #toStore(value: string): string {
+    return inHeader(value, (index) => index === 0n ? 0n : index + this.#offset);
   }
 
-  #back(value: string): string {
-    return inHeader(value, (index) => index <= this.#before ? 0n : index - this.#before);
+  #toScenario(value: string): string {
+    return inHeader(value, (index) => index <= this.#offset ? 0n : index - this.#offset);
   }
 }
 
-/** The first eight bytes of a snapshot whose header has a cutover index, and the place of that index. */
+/** The magic of a snapshot header that has a cutover index, and the byte offset of that index. */
 const HEADER = Buffer.from('EKVTHLC2').toString('hex');
-const AT = 18;
+const CUTOVER_OFFSET = 18;
 
-/** An index; or bytes that may begin with the header of a snapshot. */
-export function inHeader(value: string, move: (index: bigint) => bigint): string {
-  if (!value.startsWith(HEADER)) return /^\d{1,20}$/.test(value) ? `${move(BigInt(value))}` : value;
+/** Shifts a decimal index, or the cutover index in a snapshot given as hex. Any other text is returned unchanged. */
+export function inHeader(value: string, shift: (index: bigint) => bigint): string {
+  if (!value.startsWith(HEADER)) return /^\d{1,20}$/.test(value) ? `${shift(BigInt(value))}` : value;
   const bytes = Buffer.from(value, 'hex');
-  if (bytes.length >= AT + 8) bytes.writeBigUInt64BE(move(bytes.readBigUInt64BE(AT)), AT);
+  if (bytes.length >= CUTOVER_OFFSET + 8) bytes.writeBigUInt64BE(shift(bytes.readBigUInt64BE(CUTOVER_OFFSET)), CUTOVER_OFFSET);
   return bytes.toString('hex');
 }
 
-/** A message with some of its members moved. */
-function moved<Of extends Members>(message: Of, places: Places | undefined, move: Move): Of {
-  if (places === undefined) return message;
+/** Returns a copy of a message, with the indexes at these paths shifted. */
+function shifted<Of extends Fields>(message: Of, paths: Paths | undefined, shift: Shift): Of {
+  if (paths === undefined) return message;
   const copy = structuredClone(message);
-  for (const place of places) at(copy, place.split('.'), move);
+  for (const path of paths) shiftAt(copy, path.split('.'), shift);
   return copy;
 }
 
-function at(value: unknown, [name = '', ...rest]: readonly string[], move: Move): void {
+function shiftAt(value: unknown, [name = '', ...rest]: readonly string[], shift: Shift): void {
   if (typeof value !== 'object' || value === null) return;
-  const members = value as Record<string, unknown>;
-  for (const key of name === '*' ? Object.keys(members) : [name]) {
-    const inner = members[key];
-    if (rest.length > 0) at(inner, rest, move);
-    else if (typeof inner === 'string') members[key] = move(inner);
+  const fields = value as Record<string, unknown>;
+  for (const key of name === '*' ? Object.keys(fields) : [name]) {
+    const inner = fields[key];
+    if (rest.length > 0) shiftAt(inner, rest, shift);
+    else if (typeof inner === 'string') fields[key] = shift(inner);
   }
 }

@@ -1,63 +1,65 @@
-/** How far the crash runs are, and how long the rest will take, as far as the scenarios that are done can tell. */
+/** Reports the progress of the crash runs, and estimates the remaining time from the finished scenarios. */
 import { createHash } from 'node:crypto';
 import type { ScenarioBatch } from '../plan/plan.js';
 
 export interface CrashProgress {
-  /** Scenarios that were gone through, once for each disk, of all. */
+  /** The number of finished scenarios and their total. A scenario counts once for each kind of disk. */
   readonly done: number;
   readonly of: number;
   readonly crashes: number;
-  /** What the rest will take, in ms; null: nothing is done that could tell. */
+  /** The estimated remaining time, or null if there is no basis for one yet. */
   readonly leftMs: number | null;
 }
 
-/** So long nothing is told, and then again. */
+/** The delay before the first progress report, and the interval between reports. */
 const EVERY_MS = 15_000;
 
-/** Crashes are made at each step, and each plays all steps. */
+/**
+ * The relative cost of a scenario. It is quadratic, since each step has crash points, and each crash replays all steps.
+ */
 const weightOf = ({ loaded: { scenario: { steps, entries } } }: ScenarioBatch): number => (steps.length + Object.keys(entries).length) ** 2;
 
 export class CrashClock {
   readonly #begun = performance.now();
   readonly #until: number;
   readonly #everyMs: number;
-  readonly #of: number;
+  readonly #total: number;
   readonly #weight: number;
   readonly #onProgress: ((progress: CrashProgress) => void) | undefined;
-  #told = performance.now();
+  #lastReport = performance.now();
   #done = 0;
   #doneWeight = 0;
   #crashes = 0;
 
-  /** @param until the time for crashes ends then, also when some are left */
+  /** @param until the deadline of the crash runs, which caps the estimate */
   constructor(batches: readonly ScenarioBatch[], until: number, onProgress?: (progress: CrashProgress) => void, everyMs = EVERY_MS) {
     this.#everyMs = everyMs;
-    this.#of = batches.length;
+    this.#total = batches.length;
     this.#weight = batches.reduce((sum, batch) => sum + weightOf(batch), 0);
     this.#until = until;
     this.#onProgress = onProgress;
   }
 
-  /** A scenario was gone through. */
+  /** Counts a finished scenario. */
   done(batch: ScenarioBatch): void {
     this.#done += 1;
     this.#doneWeight += weightOf(batch);
   }
 
-  /** Another crash was made. */
+  /** Counts a crash, and reports the progress if the interval has passed. */
   tell(): void {
     this.#crashes += 1;
     const now = performance.now();
-    if (this.#onProgress === undefined || now - this.#told < this.#everyMs) return;
-    this.#told = now;
-    const left = this.#doneWeight === 0 ? null : (now - this.#begun) * (this.#weight - this.#doneWeight) / this.#doneWeight;
-    const most = Math.max(0, this.#until - now);
-    this.#onProgress({ done: this.#done, of: this.#of, crashes: this.#crashes, leftMs: left === null ? Number.isFinite(most) ? most : null : Math.min(left, most) });
+    if (this.#onProgress === undefined || now - this.#lastReport < this.#everyMs) return;
+    this.#lastReport = now;
+    const estimate = this.#doneWeight === 0 ? null : (now - this.#begun) * (this.#weight - this.#doneWeight) / this.#doneWeight;
+    const untilDeadline = Math.max(0, this.#until - now);
+    this.#onProgress({ done: this.#done, of: this.#total, crashes: this.#crashes, leftMs: estimate === null ? Number.isFinite(untilDeadline) ? untilDeadline : null : Math.min(estimate, untilDeadline) });
   }
 }
 
-/** The same scenarios, the same order from the same seed. */
+/** Shuffles the scenarios deterministically by the seed. */
 export const inOrderOf = (seed: string, batches: readonly ScenarioBatch[]): readonly ScenarioBatch[] => {
-  const place = ({ loaded: { scenario } }: ScenarioBatch): string => createHash('sha256').update(`${seed} ${scenario.id}`).digest('hex');
-  return [...batches].sort((left, right) => place(left) < place(right) ? -1 : 1);
+  const sortKey = ({ loaded: { scenario } }: ScenarioBatch): string => createHash('sha256').update(`${seed} ${scenario.id}`).digest('hex');
+  return [...batches].sort((one, other) => sortKey(one) < sortKey(other) ? -1 : 1);
 };

@@ -1,11 +1,13 @@
 /**
- * Likeness: a store that fails the same checks with the same answers as a known mutant probably has the same fault. Pure.
+ * Matches a store's failures with the known mutants: a store that fails the same checks with the same answers probably
+ * has the same bug. Pure.
  *
- * `test/runner/diagnosis/causes.test.ts` measures how often the guess is right on mutants that the record does not have.
+ * `test/runner/diagnosis/causes.test.ts` measures how often the guess is right on mutants that the record does not
+ * have.
  */
 import type { TalliedCheck } from './tally.js';
 
-/** A known fault: a mutant of the reference, what is wrong with it, and each `<check> <answer>` by which it was caught. */
+/** A mutant of the reference. `wrong` describes its bug, and `caught` has each `<check> <answer>` that kills it. */
 export interface KnownFault {
   readonly id: string;
   readonly wrong: string;
@@ -13,27 +15,27 @@ export interface KnownFault {
   readonly caught: ReadonlySet<string>;
 }
 
-/** Fewer failures say too little. */
-const FEWEST = 3;
-/** So much of what the two failed is the same, and so much less of it with every fault of another clause. */
-const [LIKE, AHEAD] = [0.75, 0.2];
+/** With fewer failures than this, a match would be chance. */
+const MIN_FAILURES = 3;
+/** The similarity that a match needs, and its required lead over the best mutant of another clause. */
+const [MIN_SIMILARITY, MIN_LEAD] = [0.75, 0.2];
 
-/** What a store has failed, in the words of the record. */
+/** Returns a store's failures in the form of `KnownFault.caught`. */
 export const answersOf = (failing: readonly TalliedCheck[]): ReadonlySet<string> => new Set(failing.flatMap(({ check, cases }) =>
   cases.flatMap(({ failure }) => failure?.answer === undefined ? [] : [`${check.id} ${[failure.answer.result, failure.answer.reasons.join('+')].filter((part) => part !== '').join(' ')}`])));
 
-/** The known fault that it looks like; null where that is not sure. */
+/** Returns the mutant that best matches these failures, or null if the match is weak or ambiguous. */
 export function looksLike(failed: ReadonlySet<string>, known: readonly KnownFault[]): KnownFault | null {
-  if (failed.size < FEWEST) return null;
-  const ranked = known.map((fault) => ({ fault, like: likeness(failed, fault.caught) })).sort((left, right) => right.like - left.like);
+  if (failed.size < MIN_FAILURES) return null;
+  const ranked = known.map((fault) => ({ fault, like: similarity(failed, fault.caught) })).sort((left, right) => right.like - left.like);
   const [first] = ranked;
-  if (first === undefined || first.like < LIKE) return null;
+  if (first === undefined || first.like < MIN_SIMILARITY) return null;
   const other = ranked.find(({ fault }) => fault.clause !== first.fault.clause);
-  return other !== undefined && first.like - other.like < AHEAD ? null : first.fault;
+  return other !== undefined && first.like - other.like < MIN_LEAD ? null : first.fault;
 }
 
-/** The part of both that is the same. */
-function likeness(left: ReadonlySet<string>, right: ReadonlySet<string>): number {
+/** The Jaccard index: the size of the intersection divided by that of the union. */
+function similarity(left: ReadonlySet<string>, right: ReadonlySet<string>): number {
   const same = [...left].filter((one) => right.has(one)).length;
   return same / (left.size + right.size - same);
 }

@@ -1,39 +1,45 @@
 /**
- * Mutants that are an edit of the reference: a text of its source, and what stands there instead.
+ * The types and builders of mutants that are text replacements in the reference's source.
  *
- * The build writes all of them into one copy of the reference, each switched off (`test/tools/edited-files.ts`). The record says which checks
- * catch them (`kills.json`), so a row claims nothing.
+ * The build compiles all edits into one copy of the reference, each behind a switch (`test/tools/edited-files.ts`). A
+ * row does not name the checks that kill it: `kills.json` records those.
  */
 import type { ClauseId } from '../../../spec/clauses.js';
 import type { Composition } from '../../../spec/rules.js';
 import type { Claim } from './mutant.js';
 
-/** A file below `src/`, or below `conformance/adapters/reference/designs/` as `designs/NAME`, without its ending, a text that stands there once and inside a function, and what takes its place. */
+/**
+ * Replaces `text`, which must occur exactly once in the file, and inside a function. `file` has no extension. It is
+ * relative to `src/`, or is `designs/NAME` for a file in `conformance/adapters/reference/designs/`.
+ */
 export type Edit = readonly [file: string, text: string, instead: string];
 
-/** Permanent slug, the clause that it breaks, what is wrong in one line, and its edits: mostly one. */
+/** A mutant: its permanent id, the clause that it violates, its bug in one line, and its edits. */
 export type EditRow = readonly [id: string, clause: ClauseId, wrong: string, ...edits: readonly [Edit, ...Edit[]]];
 
 export interface EditedMutant {
   readonly id: string;
   readonly wrong: string;
   readonly clause: ClauseId;
-  /** The vector format that it is judged by, or `scenarios`. */
+  /** The vector format whose checks run against it, or `scenarios`. */
   readonly format: string;
-  /** A mutant of a format is judged by the scenarios too. */
+  /** Also run the scenarios against a mutant of a format. */
   readonly scenarios?: boolean;
-  /** What it is composed from, where that is not the reference as shipped. */
+  /** The composition that it modifies. The default is the repaired reference. */
   readonly base?: Composition;
   readonly edits: readonly [Edit, ...Edit[]];
-  /** Where only a crash shows it: no run without one does. */
+  /** The checks that must kill it. Only a mutant that needs a crash to show lists them. */
   readonly claims?: readonly Claim[];
 }
 
-/** Rows that are judged by the same checks and made from the same composition. */
+/** Builds mutants that share their checks and their base composition. */
 export const edited = (judged: Pick<EditedMutant, 'format' | 'scenarios' | 'base'>, rows: readonly EditRow[]): readonly EditedMutant[] =>
   rows.map(([id, clause, wrong, ...edits]) => ({ id, wrong, clause, ...judged, edits }));
 
-/** A row that only a crash shows: the scenario in which it comes, and the point of the reference at which the node dies. A replay then comes to another state. */
+/**
+ * Builds a mutant that only a crash exposes: after a crash at `point` in `scenario`, the replay reaches a different
+ * state, which violates I10.
+ */
 export const shownByCrash = (scenario: string, point: string, ...row: EditRow): EditedMutant => ({
   ...edited({ format: 'scenarios' }, [row])[0] as EditedMutant, claims: [{ check: 'invariants/i10-replay-total', crash: { scenario, point }, answers: { result: 'broken' } }],
 });

@@ -1,11 +1,11 @@
 /**
- * Mutants of several Raft groups in one process: of what each group has to have for itself, one thing is that of another group. The recorded index is
- * the rule `index-per-group`, and has its mutant there.
+ * Mutants for several Raft groups in one process: each shares one piece of state between the groups. A shared cutover
+ * index is not here, since dropping the rule `index-per-group` already gives that mutant.
  */
 import { edited, type Edit } from './edit.js';
 
 const leader = (instead: string): Edit => ['node/leader', 'Leader.open(design, replica, prefix, end)', instead];
-/** A replica starts with something of another group. */
+/** An edit that passes a started replica through `$use[change]`, which substitutes state of another group. */
 const starting = (change: string): Edit => ['node/start-replica', 'return { ...await takeSteps(design, ports, options, opened), close };', `return $use.${change}(options, { ...await takeSteps(design, ports, options, opened), close });`];
 
 export const groupMutants = edited({ format: 'scenarios' }, [

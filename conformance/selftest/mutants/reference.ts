@@ -1,6 +1,6 @@
 /**
- * The reference as mutants are served from it. The build makes a second one, in the copy with all edits (`test/tools/edited-files.ts`),
- * where the same imports lead to files of that copy.
+ * The entry point through which mutants load the reference. The build also puts this file into the edited copy of the
+ * reference (`test/tools/edited-files.ts`), where the same imports resolve to the edited files.
  */
 export { designOf } from '../../../src/node/design.js';
 export { compositions } from '../../adapters/reference/designs/compositions.js';

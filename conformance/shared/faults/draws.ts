@@ -1,10 +1,10 @@
-/** Numbers that a seed decides: the same seed gives the same numbers on every machine. */
+/** A seeded pseudo-random generator: the same seed gives the same numbers on every machine. */
 
-/** Small and fast, with a state of 128 bits: the algorithm sfc32. */
+/** Uses sfc32, a small and fast algorithm with 128 bits of state. */
 export class Draws {
   readonly #state = new Uint32Array(4);
 
-  /** @param purpose apart from other draws of the same seed: who draws more of one kind changes no other */
+  /** @param purpose names an independent stream of the same seed, so that extra draws in one stream shift no other */
   constructor(seed: number, purpose = '') {
     this.#state.set([seed, Math.floor(seed / 2 ** 32), 0, 1]);
     for (const letter of purpose) {
@@ -14,22 +14,22 @@ export class Draws {
     for (let round = 0; round < 12; round += 1) this.#next();
   }
 
-  /** A whole number from 0 up to `end`, which is not among them. */
+  /** An integer from 0 up to, but excluding, `end`. */
   below(end: number): number {
     return Math.floor(this.#next() / 2 ** 32 * end);
   }
 
-  /** A whole number, both ends included. */
+  /** An integer between two inclusive bounds. */
   between(least: number, most: number): number {
     return least + this.below(most - least + 1);
   }
 
-  /** True in so many of 100 cases. */
+  /** True with a probability of `cases` percent. */
   percent(cases: number): boolean {
     return this.below(100) < cases;
   }
 
-  /** @throws RangeError of an empty list */
+  /** @throws RangeError if the list is empty */
   pick<Item>(items: readonly Item[]): Item {
     if (items.length === 0) throw new RangeError('there is nothing to pick from');
     return items[this.below(items.length)] as Item;

@@ -1,7 +1,7 @@
-/** The least and the greatest of a list of any length. `Math.min(...list)` fails from about 120,000 numbers on, since a function takes only so many arguments. */
+/** Minimum and maximum of a list of any length. `Math.min(...list)` overflows the stack at about 120,000 numbers. */
 
-/** Infinity: the list is empty. */
+/** Infinity for an empty list. */
 export const least = (numbers: readonly number[]): number => numbers.reduce((found, one) => Math.min(found, one), Infinity);
 
-/** -Infinity: the list is empty. */
+/** -Infinity for an empty list. */
 export const greatest = (numbers: readonly number[]): number => numbers.reduce((found, one) => Math.max(found, one), -Infinity);

@@ -1,8 +1,8 @@
 /**
- * Judges what clients were answered: is there one order of all writes and reads of a key that explains the answers, and keeps to their times?
+ * Checks that a history of client reads and writes is linearizable, key by key.
  *
- * Each write has a value that no other has. Then a write and the reads of its value belong together, and the zones of Gibbons and Korach ("Testing shared
- * memories", 1997) decide a key in the time that sorting takes.
+ * Every write must have a unique value, so that each read identifies its write. The zone algorithm of Gibbons and
+ * Korach ("Testing shared memories", 1997) then decides a key in O(n log n).
  */
 import { greatest, least } from './extremes.js';
 
@@ -10,14 +10,14 @@ import { greatest, least } from './extremes.js';
 export interface ClientCall {
   readonly key: string;
   readonly does: 'write' | 'read';
-  /** What was written or read; null: the read found nothing. */
+  /** The value that was written or read; null if the read found nothing. */
   readonly value: string | null;
   readonly start: number;
-  /** Null: the client does not know whether the write took effect. Leave out writes that were refused, and reads without an answer. */
+  /** Null if the outcome of a write is unknown. Leave refused writes and unanswered reads out of a history. */
   readonly end: number | null;
 }
 
-/** Why no order explains the answers of a key. */
+/** A violation of linearizability, with the calls that contradict each other. */
 export interface Unexplained {
   readonly key: string;
   readonly why: string;
@@ -28,12 +28,12 @@ export interface Unexplained {
 interface Cluster {
   readonly value: string | null;
   readonly calls: readonly ClientCall[];
-  /** All of its calls were over only after this, the first end; and the last start. */
+  /** The earliest end and the latest start among its calls. The interval between the two is its zone. */
   readonly firstEnd: number;
   readonly lastStart: number;
 }
 
-/** The first key whose answers have no explanation; null: all have one. */
+/** Returns the violation of the first key that has one, or null if the history is linearizable. */
 export function judgeHistory(calls: readonly ClientCall[]): Unexplained | null {
   for (const [key, ofKey] of grouped(calls, (call) => call.key)) {
     const found = judgeKey(ofKey);
@@ -42,22 +42,22 @@ export function judgeHistory(calls: readonly ClientCall[]): Unexplained | null {
   return null;
 }
 
-/** The same for the first answer that has no explanation by what was known when it came, and that moment. */
+/** Like `judgeHistory`, for the shortest prefix that has a violation. `at` is the time at which that prefix ends. */
 export function firstUnexplained(calls: readonly ClientCall[]): Unexplained & { readonly at: number } | null {
   const ends = calls.flatMap(({ end }) => end === null ? [] : [end]).sort((left, right) => left - right);
   const judgedAt = (now: number): Unexplained | null => judgeHistory(calls.flatMap((call) => {
     if (call.start > now) return [];
     return call.end !== null && call.end <= now ? [call] : call.does === 'write' ? [{ ...call, end: null }] : [];
   }));
-  // If the calls so far have no explanation, later calls do not give them one.
-  let [explained, not] = [-1, ends.length - 1];
+  // Bisect: once a prefix has a violation, every longer prefix has one too.
+  let [explained, violated] = [-1, ends.length - 1];
   if (judgeHistory(calls) === null) return null;
-  while (not - explained > 1) {
-    const middle = Math.floor((explained + not) / 2);
+  while (violated - explained > 1) {
+    const middle = Math.floor((explained + violated) / 2);
     if (judgedAt(ends[middle] ?? Infinity) === null) explained = middle;
-    else not = middle;
+    else violated = middle;
   }
-  const at = ends[not] ?? Infinity;
+  const at = ends[violated] ?? Infinity;
   const found = judgedAt(at);
   return found && { ...found, at };
 }
@@ -72,15 +72,15 @@ function judgeKey(calls: readonly ClientCall[]): Omit<Unexplained, 'key'> | null
     if (value !== null && write === undefined) return { why: `${value} was read, and nobody wrote it`, calls: reads };
     const early = reads.find(({ end }) => write !== undefined && end !== null && end < write.start);
     if (early !== undefined) return { why: `${value} was read before it was written`, calls: ofValue };
-    // A write that no client has read, and whose end is not known, explains nothing and hinders nothing.
+    // A write with an unknown outcome that no read returned may never have happened, so it constrains nothing.
     if (reads.length === 0 && write?.end === null) continue;
     clusters.push({ value, calls: ofValue, firstEnd: value === null ? -Infinity : least(ofValue.map(({ end }) => end ?? Infinity)), lastStart: greatest(ofValue.map(({ start }) => start)) });
   }
-  // Without a read of it, the absence of a value stands before everything.
-  return overlap(clusters);
+  // The initial absence of a value precedes every write, so it needs a cluster only if a read returned it.
+  return findConflict(clusters);
 }
 
-/** By what a function returns for each. */
+/** Groups calls by a key function. */
 export function grouped<Name>(calls: readonly ClientCall[], nameOf: (call: ClientCall) => Name): Map<Name, ClientCall[]> {
   const groups = new Map<Name, ClientCall[]>();
   for (const call of calls) {
@@ -91,23 +91,23 @@ export function grouped<Name>(calls: readonly ClientCall[], nameOf: (call: Clien
   return groups;
 }
 
-/** Two clusters of which each would have to come before the other. */
-function overlap(clusters: readonly Cluster[]): Omit<Unexplained, 'key'> | null {
-  const broken = (one: Cluster, other: Cluster): Omit<Unexplained, 'key'> =>
+/** Finds two clusters of which each would have to precede the other. */
+function findConflict(clusters: readonly Cluster[]): Omit<Unexplained, 'key'> | null {
+  const violation = (one: Cluster, other: Cluster): Omit<Unexplained, 'key'> =>
     ({ why: `${one.value ?? 'nothing'} and ${other.value ?? 'nothing'} cannot be linearized: each would have to precede the other`, calls: [...one.calls, ...other.calls] });
-  // Forward zones: the value was there from the first end to the last start. No two of them may meet.
+  // A forward zone has firstEnd < lastStart: its value was current throughout. No two forward zones may overlap.
   const forward = clusters.filter(({ firstEnd, lastStart }) => firstEnd < lastStart).sort((left, right) => left.firstEnd - right.firstEnd);
   for (const [at, zone] of forward.entries()) {
     const next = forward[at + 1];
-    if (next !== undefined && next.firstEnd < zone.lastStart) return broken(zone, next);
+    if (next !== undefined && next.firstEnd < zone.lastStart) return violation(zone, next);
   }
-  // Backward zones: all calls of the cluster ran at one moment. None may lie within a forward one.
+  // In a backward zone, all calls overlap in time. It must not lie inside a forward zone.
   const backward = clusters.filter(({ firstEnd, lastStart }) => firstEnd >= lastStart).sort((left, right) => left.lastStart - right.lastStart);
   let at = -1;
   for (const zone of backward) {
     while ((forward[at + 1]?.firstEnd ?? Infinity) < zone.lastStart) at += 1;
     const around = forward[at];
-    if (around !== undefined && zone.firstEnd < around.lastStart) return broken(around, zone);
+    if (around !== undefined && zone.firstEnd < around.lastStart) return violation(around, zone);
   }
   return null;
 }

@@ -1,51 +1,51 @@
 /**
- * A timetable: which fault comes when, and to whom. It is plain data, made before the run, so that it can be printed, repeated, and shortened.
- * Who carries the faults out, on real processes or simulated ones, brings the table of their kinds.
+ * A timetable is a fault schedule: which fault hits which node, and when. It is plain data that is generated before the
+ * run, so it can be printed, repeated and shrunk. The caller defines the kinds of faults, and injects them.
  */
 import type { Draws } from './draws.js';
 
-/** Whom a step is for: a member by its name, or by its role at that moment. */
-export type Whom = string;
+/** The target of a step: a member's name, or a role that is resolved when the step runs. */
+export type FaultTarget = string;
 
 /** One step, as it is printed and stored. */
 export interface TimedStep<Kind extends string = string> {
-  /** Milliseconds after the first step may come. */
+  /** Milliseconds from the start of the schedule, or from the event `after`. */
   readonly at: number;
   readonly does: Kind;
-  readonly to: Whom;
-  /** So many milliseconds it lasts; 0: it has no end. */
+  readonly to: FaultTarget;
+  /** The duration in milliseconds; 0 if the step has none. */
   readonly lasts: number;
-  /** Its time begins with this event, which the run decides. */
+  /** An event of the run from which `at` counts. */
   readonly after?: string | undefined;
 }
 
-/** How a kind of step is drawn. */
+/** The parameters for generating steps of one kind. */
 export interface StepKind {
-  /** One of twice the weight comes twice as often. */
+  /** The relative frequency of the kind, as an integer. */
   readonly weight: number;
-  readonly to: readonly Whom[];
-  /** The shortest and the longest time that it lasts. */
+  readonly to: readonly FaultTarget[];
+  /** The minimum and maximum duration. */
   readonly lasts: readonly [number, number];
 }
 
-/** What a timetable is drawn from. */
+/** The parameters for generating a timetable. */
 export interface TimetablePlan<Kind extends string> {
   readonly kinds: Readonly<Record<Kind, StepKind>>;
   readonly steps: number;
-  /** They come within so many milliseconds. */
+  /** The length of the schedule, in milliseconds. */
   readonly within: number;
-  /** Moments at which most can go wrong: a third of the steps come shortly after one. */
+  /** Critical times. About a third of the steps are placed shortly after one of them. */
   readonly moments: readonly number[];
 }
 
-/** So many of 100 steps belong to a moment, and come so many milliseconds after it at the most. */
-const [NEAR, SOON_MS] = [35, 1_500];
+/** The percentage of steps that follow a critical time, and their maximum delay after it. */
+const [NEAR_PERCENT, SOON_MS] = [35, 1_500];
 
-/** Steps in the order of their times. */
+/** Generates a random timetable, sorted by time. */
 export function drawTimetable<Kind extends string>(draws: Draws, { kinds, steps, within, moments }: TimetablePlan<Kind>): readonly TimedStep<Kind>[] {
   const names = Object.keys(kinds) as Kind[];
   const weighted = names.flatMap((kind) => Array.from({ length: kinds[kind].weight }, () => kind));
-  const time = (): number => moments.length > 0 && draws.percent(NEAR)
+  const time = (): number => moments.length > 0 && draws.percent(NEAR_PERCENT)
     ? Math.min(within, draws.pick(moments) + draws.below(draws.between(1, SOON_MS))) : draws.below(within);
   return Array.from({ length: steps }, () => {
     const does = draws.pick(weighted);
@@ -54,6 +54,6 @@ export function drawTimetable<Kind extends string>(draws: Draws, { kinds, steps,
   }).sort((left, right) => left.at - right.at);
 }
 
-/** The timetable as lines that a person can follow. */
+/** Formats a timetable, one line per step. */
 export const timetableText = (steps: readonly TimedStep[]): string => steps
   .map(({ at, does, to, lasts, after }) => `${(at / 1000).toFixed(3).padStart(8)} s  ${after === undefined ? '' : `after the ${after}: `}${does}${to === '' ? '' : ` ${to}`}${lasts === 0 ? '' : ` for ${lasts} ms`}`).join('\n');

@@ -1,10 +1,10 @@
-/** How most stories begin: a group runs, its first node leads, and the log has the first keys. */
+/** The bootstrap entry with which most generated scenarios begin. */
 import type { NodeName, Payload } from './payloads.js';
 
-/** The names of the first keys in a log. */
+/** The names of the first two data keys. */
 export const FIRST_KEYS = ['storage-1', 'raft-1'] as const;
 
-/** The bootstrap of these keys, with a row for each node under each. */
+/** Returns a bootstrap of these keys that registers each node under both. */
 export const bootstrapOf = (nodes: readonly NodeName[]): Payload => ({
   bootstrap: { storage: 'storage-1', raft: 'raft-1', writers: nodes.flatMap((node) => FIRST_KEYS.map((key) => ({ key, node, epoch: 0 }))) },
 });

@@ -1,47 +1,49 @@
 /**
- * Stores what an earlier process has read from files, and uses it as long as the files have not changed. Every command needs the suite, and a short
- * command would spend most of its time on reading and checking these hundreds of files.
+ * An on-disk cache for a value that is computed from files. Every command needs the suite, and a short command would
+ * otherwise spend most of its time on reading and validating hundreds of scenario files.
  */
 import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 
-interface Stored<T> { readonly state: string; readonly value: T }
+interface CacheEntry<T> { readonly state: string; readonly value: T }
 
 /**
- * @param path where the value is stored. If this process may not write there, it reads the files each time
- * @param files all that it depends on
- * @param read makes a value of plain data
- * @param write false: use a stored value, but store none
+ * Returns the cached value if none of the files has changed, and otherwise computes and caches it.
+ *
+ * @param path the cache file. If it is not writable, the value is computed each time
+ * @param files all files that the value depends on
+ * @param read computes the value, which must survive a round trip through JSON
+ * @param write if false, the cache is only read
  */
 export function stored<T>(path: string, files: readonly string[], read: () => T, write = true): T {
-  const state = files.map(stateOf).join('\n');
-  const earlier = storedAt<T>(path);
-  if (earlier?.state === state) return earlier.value;
+  const state = files.map(fingerprintOf).join('\n');
+  const cached = readCache<T>(path);
+  if (cached?.state === state) return cached.value;
   const value = read();
   if (!write) return value;
   try {
-    // Another process may be reading it.
-    writeFileSync(`${path}.${process.pid}`, JSON.stringify({ state, value } satisfies Stored<T>));
+    // Replace the file atomically, since another process may be reading it.
+    writeFileSync(`${path}.${process.pid}`, JSON.stringify({ state, value } satisfies CacheEntry<T>));
     renameSync(`${path}.${process.pid}`, path);
   } catch {
-    // The package may belong to another user, and then this process may not write there.
+    // The package may be installed read-only.
   }
   return value;
 }
 
-function stateOf(file: string): string {
+function fingerprintOf(file: string): string {
   const found = statSync(file, { throwIfNoEntry: false });
-  // Packages come with a time of change that is always the same. This one is the system's.
+  // Use ctime, which the system sets: npm gives all files of a package the same fixed mtime.
   return `${file} ${found?.size} ${found?.ctimeMs}`;
 }
 
-/** The last file that this process has parsed. Its later runs share the value. */
-let parsed: Stored<unknown> | undefined;
+/** The cache file that was parsed last, so that further runs in this process need not parse it again. */
+let parsed: CacheEntry<unknown> | undefined;
 
-function storedAt<T>(path: string): Stored<T> | null {
+function readCache<T>(path: string): CacheEntry<T> | null {
   try {
-    const state = stateOf(path);
+    const state = fingerprintOf(path);
     if (parsed?.state !== state) parsed = { state, value: JSON.parse(readFileSync(path, 'utf8')) };
-    return parsed.value as Stored<T>;
+    return parsed.value as CacheEntry<T>;
   } catch {
     return null;
   }

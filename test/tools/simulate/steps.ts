@@ -1,5 +1,5 @@
 /** The steps of a timetable, as a simulated group carries them out. */
-import type { TimedStep, Whom } from '../../../conformance/shared/faults/timetable.js';
+import type { TimedStep, FaultTarget } from '../../../conformance/shared/faults/timetable.js';
 import type { Clients } from './clients.js';
 import type { SimulatedGroup } from './group.js';
 import type { IoStep } from './io-errors.js';
@@ -42,7 +42,7 @@ const images = new WeakMap<SimulatedGroup, Map<string, DiskImage>>();
 
 /** What stands between a member and a group, where a step is for the member in that group alone. */
 const IN = ' in ';
-export const inGroup = (to: Whom, group: string): Whom => `${to}${IN}${group}`;
+export const inGroup = (to: FaultTarget, group: string): FaultTarget => `${to}${IN}${group}`;
 
 /** @param scenes all groups: a step that names none is for the member in each of them, as it is one process on one machine */
 export function carryOut(step: TimedStep<SimulatedStep>, scenes: readonly StepParts[]): void {
@@ -141,7 +141,7 @@ function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { w
   }
 }
 
-function memberOf(group: SimulatedGroup, to: Whom): string | null {
+function memberOf(group: SimulatedGroup, to: FaultTarget): string | null {
   if (to === 'leader') return group.leader?.name ?? null;
   if (to === 'follower') return group.nodes.find(({ standing }) => standing.role === 'follower')?.name ?? null;
   return to;
