@@ -15,7 +15,8 @@ export type NoVerdictReason =
   | 'one-schedule' | 'early-timeout' | 'no-restart'
   | 'queued-write' | 'uncancelled-wait' | 'twin-refused'
   | 'if' | 'unless' | 'optional-capability' | 'no-audit'
-  | 'proposes-in-order' | 'uncommitted-no-op' | 'one-rpc-at-a-time' | 'no-resync' | 'old-kit' | 'long-line';
+  | 'proposes-in-order' | 'uncommitted-no-op' | 'one-rpc-at-a-time' | 'withheld-commit' | 'no-resync' | 'old-kit'
+  | 'long-line';
 
 export interface NoVerdict<Scope extends NoVerdictScope = NoVerdictScope> {
   readonly reason: NoVerdictReason;

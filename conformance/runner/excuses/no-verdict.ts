@@ -69,6 +69,8 @@ const REASONS = {
   'uncommitted-no-op': { scope: 'play', why: () => missed('the store waits for a no-op that is never committed') },
   // The scenario needs one RPC to overtake another.
   'one-rpc-at-a-time': { scope: 'play', why: () => missed('the store serves one admin RPC at a time') },
+  // The kit keeps the commit index, so a store that answers a resync at once may not know of the commit.
+  'withheld-commit': { scope: 'play', why: () => missed('the kit keeps the commit index, and the store did not wait') },
   // Under `proposal`, the store has answered every resync with `unsupported`.
   'no-resync': { scope: 'play', why: verbatim },
   // A released Go kit has replayed compacted entries (cluster/older-kits.ts).
