@@ -147,7 +147,7 @@ test('a race is shown only if no plain scenario has the same failure, and then a
 test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
   const selection = { run: ['compaction/at-once/*'], skip: ['invariants/i18-*'] };
   const { report, tallied } = await runReference(['--composition', 'upstream'], selection);
-  t.regex(report.causes?.[0]?.finding ?? '', /^Such a failure is tested by the scenario of H13a: After its first/);
+  t.regex(report.causes?.[0]?.finding ?? '', /^A scenario with this symptom tests H13a: After its first/);
   t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
 });
 

@@ -94,6 +94,8 @@ const ENDINGS: Readonly<Record<string, readonly [readonly Step[], RegExp]>> = {
   'does not fold a refused start into the set-up':
     [[{ on, op: 'open' }, elect('first'), ...sync(), { on: 'n2', op: 'open', as: { kek: 'none' }, may }, tick],
       /^Set-up: n1 runs,.* n2 refuses to start with no KEK/],
+  'stops no node that has not started':
+    [[{ on, op: 'open', as: { kek: 'none' }, may }, { on, op: 'close' }, { on, op: 'open' }], /-kek\. n1 starts\.$/],
 };
 
 for (const [title, [steps, ending]] of Object.entries(ENDINGS)) {
