@@ -1,7 +1,7 @@
 /**
- * report.html: one file that opens from a disk. It says what failed and what was tested, and has a player that shows scenarios step by step:
- * a failed one as it was recorded in the run, a written one as the reference plays it. The text stands in the page itself. The player is
- * the script that the build has put into the package. It is most of the page, so it stays packed until it has something to show.
+ * report.html: one file that opens from a disk. It says what failed and what was tested, and has a player that shows
+ * scenarios step by step: a failed one as it was recorded in the run, a written one as the reference plays it. The text
+ * is static HTML. The player makes up most of the file, so it stays compressed until it is needed.
  *
  * Everything that an adapter says is escaped, so a browser shows it as text. If some of it became markup all the same, the page would still run
  * no script but the player.
@@ -57,7 +57,7 @@ function runFacts({ implementation: by, seed, started }: Report): string {
   return [...store, `seed ${seed}`, started].join(' · ');
 }
 
-/** @param own scenarios that the player does not bring along, by their ids */
+/** Renders the page. @param own the scenarios that are not bundled with the player, by id */
 export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
   const isKnown = knownBy(tallied);
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));

@@ -17,13 +17,13 @@ export interface ShownScenario {
   readonly isPlayable: boolean;
 }
 
-/** What is known of the scenarios of a run, by their ids. */
+/** The scenarios of a run, by id. */
 export type Scenarios = ReadonlyMap<string, ShownScenario>;
 
 /** The address of a scenario in the player. */
 export const playLink = (scenario: string, step = 1): string => `#play=${scenario}&amp;step=${step}`;
 
-/** @param plays the page has the player */
+/** Renders the section. @param plays whether the page includes the player */
 export function testedPart(tallied: Tally, report: Report, scenarios: Scenarios, plays: boolean): string[] {
   const checks = tallied.checks.filter(({ check }) => check.run !== 'deselected');
   const leftOut = tallied.checks.filter(({ check }) => check.run === 'deselected');
@@ -72,7 +72,7 @@ function leftOutHtml(checks: number, untestedClauses: readonly string[], scenari
 
 // ── Results of checks ───────────────────────────────────────────────────────────────────────────────────────────
 
-/** How a check is told of: what is not required never counts as failed. */
+/** The label of a check's result. A check that is not required is never shown as failed. */
 type Outcome = 'passed' | 'failed' | 'not declared' | 'not run' | 'not required';
 const outcomeOf = ({ check, verdict }: TalliedCheck): Outcome => {
   const of: Readonly<Record<CheckVerdict, Outcome>> = { 'passed': 'passed', 'failed': 'failed', 'unsupported': 'failed', 'deselected': 'not run', 'not-declared': 'not declared', 'not-run': 'not run' };
@@ -80,13 +80,13 @@ const outcomeOf = ({ check, verdict }: TalliedCheck): Outcome => {
 };
 const OUTCOMES: readonly Outcome[] = ['failed', 'passed', 'not declared', 'not run', 'not required'];
 
-/** `3 failed, 12 passed`. */
+/** Counts the results of some checks, as in `3 failed, 12 passed`. */
 function sum(checks: readonly TalliedCheck[]): string {
   const counts = OUTCOMES.map((outcome) => ({ outcome, n: checks.filter((each) => outcomeOf(each) === outcome).length })).filter(({ n }) => n > 0);
   return counts.length === 0 ? '<i>no check can show it</i>' : counts.map(({ outcome, n }) => `<i class="${outcome.replace(' ', '-')}">${n} ${outcome}</i>`).join(' ');
 }
 
-/** What a reader wants to see first. */
+/** The scenario that the page suggests playing first. */
 const FIRST = 'barrier/six-steps';
 
 const totals = ({ clauses: { exercised, required }, vectors, scenarios, crashes }: Report, { run }: Tally): string => `<p>${[
@@ -112,7 +112,7 @@ function untested(checks: readonly TalliedCheck[]): string[] {
 
 type Link = (words: string, scenario: string, step?: number) => string;
 
-/** Words of a scenario. Ours are Markdown; those of a scenario that a user has added are text. */
+/** Renders a title or sentence: as Markdown for a bundled scenario, and as plain text for a user's. */
 const wordsIn = (scenario: string, words: string): string => scenario.startsWith('extra/') ? text(visible(words)) : sentence(words);
 
 const clauseHtml = ({ id, text: says }: Clause, checks: readonly TalliedCheck[], scenarios: Scenarios, link: Link): string =>
