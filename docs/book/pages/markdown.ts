@@ -31,11 +31,15 @@ export interface Env {
 }
 
 /** Where a link of a Markdown file leads in the book. */
-export function targetOf(href: string, { source, page, asks }: Env): string {
+export function targetOf(href: string, env: Env): string {
   if (/^[a-z][a-z0-9+.-]*:/i.test(href)) return href;
   const [path = '', anchor] = href.split('#');
   if (path === '') return href;
-  const file = posix.normalize(posix.join(posix.dirname(source), path));
+  return targetOfFile(posix.normalize(posix.join(posix.dirname(env.source), path)), env, anchor);
+}
+
+/** Where a link to a file of the repository leads in the book. A scenario opens in the player. */
+export function targetOfFile(file: string, { page, asks }: Env, anchor?: string): string {
   const scenario = /^conformance\/scenarios\/(.+)\.json$/.exec(file)?.[1];
   if (scenario !== undefined) return linkBetween(page, playerPage({ scenario, as: 'repaired' }));
   asks(file);

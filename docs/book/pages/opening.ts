@@ -32,7 +32,7 @@ const listHtml = (pages: readonly Listed[], timed: boolean): string => `<ol>${pa
   return `<li><a href="${page}">${escaped(title)}</a>${notes === '' ? '' : ` <small>${notes}</small>`}</li>`;
 }).join('')}</ol>`;
 
-const TABLES: readonly Listed[] = [['Design map', pageOf(DESIGN_MAP)], ['Clauses', 'clauses.html'], ['Rules', 'rules.html'], ['Models', 'models.html']].map(([title = '', page = '']) => ({ title, page, minutes: 0 }));
+const TABLES: readonly Listed[] = [['Design map', pageOf(DESIGN_MAP)], ['Clauses', 'clauses.html'], ['Rules', 'rules.html'], ['Models', 'models.html'], ['Options', 'options.html']].map(([title = '', page = '']) => ({ title, page, minutes: 0 }));
 
 /** The contents, with the time that a part takes. */
 export function contentsHtml(parts: readonly Part[], listed: (path: string) => Listed): string {

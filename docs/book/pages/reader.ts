@@ -233,21 +233,23 @@ const plain = (text: string): string => text.toLowerCase().match(/\d+(?:\.\d+)+|
 /** "compared" finds "compares" too. */
 const stem = (word: string): string => word.length > 4 ? word.replace(/(ied|ies|ed|ing|es|e|s|y)$/, '') : word;
 /** First how many of the words are there; then the whole name counts most, then its beginning, then a word of it, then what it says. */
-function weight([kind, name, says]: Entry, words: readonly string[]): number {
+function weight([kind, name, says]: Entry, words: readonly string[], typed: string): number {
   const [title, text] = [` ${plain(name)} `, ` ${plain(says)} `];
   // The title of a finding begins with its id, which is its name.
   const whole = kind === 'finding' ? ` ${plain(name.replace(/:.*/, ''))} ` : title;
-  if ([title, whole].includes(` ${words.join(' ')} `)) return Infinity;
+  // Many identifiers are plain words, such as `Apply` or `--skip`. They come first only if they are typed exactly.
+  const isIdentifier = ['TLA+', 'option', 'guide'].includes(kind);
+  if (isIdentifier ? name === typed : [title, whole].includes(` ${words.join(' ')} `)) return Infinity;
   const weights = words.map((word): number => title.startsWith(` ${word} `) ? 12 : title.includes(` ${word} `) ? 9 : title.includes(` ${stem(word)}`) ? 6 : title.includes(word) ? 3 : text.includes(` ${stem(word)}`) ? 2 : 0);
   const there = weights.filter((one) => one > 0).length;
   // Where three words are asked for, one that is there says little.
-  return there * 2 <= words.length - 1 ? 0 : there * ALL + weights.reduce((sum, one) => sum + one, 0) - title.length / 100;
+  return there * 2 <= words.length - 1 ? 0 : there * ALL + weights.reduce((sum, one) => sum + one, 0) - title.length / 100 - (isIdentifier ? 6 : 0);
 }
 
 function search(): void {
   if (field === undefined || field === null || found === undefined || found === null) return;
   const words = plain(field.value).split(' ').filter((word) => word !== '');
-  const best = words.length === 0 ? [] : entries.map((entry) => ({ entry, weight: weight(entry, words) })).filter((one) => one.weight > 0).sort((a, b) => b.weight - a.weight).slice(0, MOST);
+  const best = words.length === 0 ? [] : entries.map((entry) => ({ entry, weight: weight(entry, words, field.value.trim()) })).filter((one) => one.weight > 0).sort((a, b) => b.weight - a.weight).slice(0, MOST);
   found.replaceChildren(...best.map(({ entry: [kind, name, says, page] }) => {
     const [item, link, what, about] = ['li', 'a', 'small', 'span'].map((tag) => document.createElement(tag)) as [HTMLLIElement, HTMLAnchorElement, HTMLElement, HTMLElement];
     link.href = new URL(page, new URL(form?.dataset['index'] ?? '', location.href)).href;

@@ -18,6 +18,7 @@ import { markdownRenderer, titleOf, type Env } from './markdown.js';
 import { modelPages } from './models-pages.js';
 import { aboveSource, labelHtml, mappedModules } from './module-map.js';
 import { contentsHtml, milestoneWords, openingText, type Listed } from './opening.js';
+import { optionsPage } from './options-page.js';
 import { pageHtml, playPage, type Neighbour, type PageParts } from './page.js';
 import { DESIGN_MAP, MANUAL, isClause, linkBetween, pageOf, pageOfClause, pageOfMilestone } from './places.js';
 import { rulesPage } from './rules-page.js';
@@ -94,6 +95,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   table(DESIGN_MAP, wholeDesignMap(root, suite));
   table('rules.md', rulesPage(parseWhole(read('conformance/selftest/mutants/whole-minus-one.json'))));
   table('clauses.md', clausesPage(traces, suite));
+  table('options.md', await optionsPage());
   for (const [name, text] of modelPages(root)) table(name, text);
 
   const opening = envOf('docs/book/pages/opening.md', 'index.html');
