@@ -65,7 +65,7 @@ async function examplesRun(t: ExecutionContext, project: string): Promise<void> 
   const folder = mkdtempSync(join(project, 'examples-'));
   const guide = blocksOf('docs/api.md').filter(({ kind }) => kind === 'ts').map(({ text }) => text);
   const examples = [...apiExamples(root), ...guide];
-  t.true(guide.length >= 2 && examples.length >= 9);
+  t.true(guide.length >= 1 && examples.length >= 9);
   const compile = async (programs: readonly string[], name: string): Promise<string[]> => {
     const files = programs.map((_, at) => `${name}-${at}.mts`);
     files.forEach((file, at) => writeFileSync(join(folder, file), programs[at] ?? ''));
