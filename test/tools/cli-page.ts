@@ -36,11 +36,9 @@ function exitCodesOf(command: Command): string {
 function sectionOf(command: Command): string[] {
   const exitCodes = new Set([command, ...command.commands].map(exitCodesOf).filter((text) => text !== ''));
   if (exitCodes.size === 0) return [];
-  const description = command.description();
   const limits = LIMITS[command.name()];
   return [
     `## \`cutcheck ${command.name()}\``, '',
-    ...wrapped(`${description.slice(0, 1).toUpperCase()}${description.slice(1)}.`), '',
     ...[...exitCodes].flatMap((text) => ['```text', text, '```', '']),
     ...limits === undefined ? [] : [...wrapped(limits), ''],
   ];
