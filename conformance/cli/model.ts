@@ -32,6 +32,7 @@ import { adviceForFile, commandForFile, isUserFile } from './model-files.js';
 import { NAMES, questionOf, type Asked } from './model-question.js';
 import { askShortModel } from './model-short.js';
 import { checkOutputFile } from './output-file.js';
+import { withHeartbeat } from './progress.js';
 import { columns, printJson, printLines, printText, tellText } from '../shared/print.js';
 import { milliseconds } from './time.js';
 import { nameIn } from '../shared/nearest.js';
@@ -218,8 +219,14 @@ const readRecordOr = (): RecordRow[] => {
 async function withBar<T>(total: number, run: (onChecked: (checked: Checked) => void) => Promise<T>): Promise<T> {
   const bar = process.stderr.isTTY ? new cliProgress.SingleBar({ format: ' {bar} {value}/{total} configurations · {name}', stream: process.stderr, clearOnComplete: true, hideCursor: null }) : null;
   bar?.start(total, 0, { name: '' });
+  let done = 0;
+  const status = (): string => `${done} of ${count(total, 'configuration')}`;
   try {
-    return await run(({ configuration }) => { bar?.increment({ name: configuration.name }); });
+    return await withHeartbeat(status(), (setStatus) => run(({ configuration }) => {
+      done += 1;
+      setStatus(status());
+      bar?.increment({ name: configuration.name });
+    }));
   } finally {
     bar?.stop();
   }
@@ -271,9 +278,10 @@ async function ask(name: string, options: Options): Promise<void> {
 
 async function withCounts<T>(run: (onProgress: (progress: Progress) => void) => Promise<T>): Promise<T> {
   const begun = performance.now();
-  return await run(({ distinct, queue, depth }) => {
+  return await withHeartbeat('TLC is searching', (setStatus) => run(({ distinct, queue, depth }) => {
     if (distinct === null) return;
+    setStatus(`${distinct} states, ${queue} left`);
     const seconds = (performance.now() - begun) / 1000;
     if (process.stderr.isTTY) tellText(`${distinct} states, ${Math.round(distinct / seconds)} a second, ${queue} left, ${depth} steps deep, ${Math.round(seconds)} s`);
-  });
+  }));
 }
