@@ -18,7 +18,7 @@ test('every passage of every point is gone through, on both disks, and what hold
   ]);
   t.like(report.crashes, { asked: 'all', run: 26, survived: 26 });
   // A busy machine adds a note on slow answers, which is no matter here.
-  t.deepEqual(report.notes.filter((note) => !note.includes('took longer than')), ['never reached in a scenario that is crashable: never']);
+  t.deepEqual(report.notes.filter((note) => !note.includes('took longer than')), ['declared crash points that no crash run reached: never']);
   t.true(events.some((event) => event.type === 'verdict' && event.check === 'extra/toy/one/stays' && event.case === 'extra/toy/one@virtual:fsm#2'));
   t.true(events.some((event) => event.type === 'crash' && event.case === 'extra/toy/one@virtual:fsm#1,sidecar#1+power' && event.twice === true));
   t.true(events.some((event) => event.type === 'verdict' && event.check === 'invariants/i10-replay-total' && event.case === 'extra/toy/one@sidecar#1+power'));
