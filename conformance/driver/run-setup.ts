@@ -1,4 +1,4 @@
-/** What a run of any profile derives from its options. */
+/** The settings that a run of any profile derives from its options. */
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { InputError, UsageError } from '../../spec/common/errors.js';
@@ -13,15 +13,13 @@ import type { TracedSyncs } from './process/traced-syncs.js';
 export type OptionsOfAnyKind = Omit<SuiteOptions, 'adapter'> & { readonly adapter?: AdapterOfAnyKind | undefined };
 export type Options = OptionsOfAnyKind & { readonly signal: AbortSignal };
 
-/** What `cutcheck run` has for every profile beyond the options of `runSuite`. */
+/** The options of `cutcheck run` that `runSuite` lacks, and that apply to every profile. */
 export interface CommonOptions extends ReferenceFlags {
   /** Write the failures into the list of known failures, if the run has a verdict. */
   readonly record?: boolean;
-  /**
-   * Looks at the system calls of the adapter, whether its log is synced before it answers. It starts the adapter then.
-   */
+  /** Starts the adapter under `strace`, to check that it fsyncs its log before it answers. */
   readonly traced?: TracedSyncs;
-  /** So long crashes are made, in ms; left out: until all were. */
+  /** The time limit of the crash runs. By default there is none. */
   readonly crashMs?: number;
 }
 

@@ -1,4 +1,7 @@
-/** `cutcheck audit` at work: judges what a cluster has left behind. What a file is, its first object says. */
+/**
+ * Implements `cutcheck audit`: checks the logs, sidecars and client histories that a cluster has exported. The first
+ * object in a file decides which of the three it is.
+ */
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
@@ -13,34 +16,37 @@ import { groupName, inGroup, logEntry, u64, word, type Entry, type Logs } from '
 import { heapBytes, MORE_MEMORY } from './checks/memory.js';
 import { fieldOf, inAnySpelling } from './checks/spellings.js';
 
-/** A text of so many characters fits into the memory that is counted for an entry or a call. */
+/** The longest string that the memory estimate for an entry or a call includes. */
 const SHORT = 40;
 
-/** Values are only compared. So a long one is held as its beginning, which messages show, and a hash. */
+/** Values are only compared, so a long one is reduced to a prefix for messages and a hash. */
 const fingerprint = (value: string): string => value.length <= SHORT ? value
   : [value.slice(0, 10), '...', createHash('sha256').update(value, 'utf16le').digest().toString('base64url', 0, 16)].join('');
 
-/** A call of a client (conformance/shared/faults/history.ts). */
+/** A `ClientCall` of conformance/shared/faults/history.ts. */
 const clientCall = inAnySpelling({ key: z.string(), does: word.pipe(z.enum(['write', 'read'])), value: z.string().transform(fingerprint).nullable(), start: z.number(), end: z.number().nullable() })
   .refine(({ start, end }) => end === null || end >= start, 'expected an end after the start')
   .refine(({ does, value }) => does === 'read' || value !== null, 'expected the value that was written, got null: a key that was deleted cannot be judged, so leave out all of its calls');
-/** Of a sidecar only this matters. */
+/** The fields of a sidecar that the audit needs. */
 const sidecar = inAnySpelling({ raft_envelope_cutover_index: u64, group: groupName });
-/** What is in one, and in which file. */
+/** The cutover index in one sidecar file. */
 interface Recorded { readonly file: string; readonly index: bigint; readonly group: string }
 
 const KINDS = { form: logEntry, does: clientCall, raft_envelope_cutover_index: sidecar } as const;
 const EXPECTED = 'expected log entries (with "form"), client calls (with "does") or a sidecar (with "raft_envelope_cutover_index")';
 
-/** An entry, or a call with all that its judge notes of it, takes no more bytes of memory. */
+/** An upper bound on the memory of one entry or call, including the checker's bookkeeping. */
 const BYTES = 400;
-/** A Map of Node has room for no more nonces. */
+/** A JavaScript Map holds about this many nonces at most. */
 const MOST = 16_000_000;
 
-/** What was judged, and how much of it there was. */
+/** The results, and the amount of input that was checked. */
 export interface Audited { readonly judged: { readonly logs: number; readonly sidecars: number; readonly calls: number }; readonly checks: readonly Check[] }
 
-/** @param paths files, and directories whose .json, .jsonl and .ndjson files count @throws InputError */
+/**
+ * @param paths files, and directories whose .json, .jsonl and .ndjson files are read
+ * @throws InputError
+ */
 export function audit(paths: readonly string[]): Audited {
   const [logs, calls, sidecars] = [new Map<string, readonly Entry[]>(), [] as z.infer<typeof clientCall>[], [] as Recorded[]];
   const { files, left } = filesAt(paths);
@@ -75,7 +81,9 @@ function kindOf(path: string, { value }: Exported): string {
   return kind;
 }
 
-/** Refuses more than the memory of this process has room for, where Node would end without a word. */
+/**
+ * Returns a function that counts the memory of each object, and refuses the input before Node would run out of heap.
+ */
 function counter(): <T extends object>(path: string, held: T) => T {
   const room = Math.min(Math.floor(heapBytes() / BYTES), MOST);
   let [all, long] = [0, 0];
@@ -98,7 +106,7 @@ function historyOf(calls: readonly z.infer<typeof clientCall>[]): Omit<Check, 'c
   }
 }
 
-/** Each node knows the same cutover of a group, and it is that of the logs. */
+/** Checks that all sidecars of a group record the same cutover index as its logs. */
 function judgeSidecars(sidecars: readonly Recorded[], logs: Logs): readonly Check[] {
   const groups = [...new Set(sidecars.map(({ group }) => group))].sort();
   const nameless = groups[0] === '' && [...logs.values()].some((entries) => entries.some((entry) => inGroup(entry) !== ''));
@@ -119,11 +127,11 @@ function sameCutover(sidecars: readonly Recorded[], inLogs: bigint | null): Omit
   return { verdict: 'failed', what: `${other.file} ${other.index === 0n ? 'records no cutover' : `records the cutover at index ${other.index}`}, but the cutover is at index ${cutover}` };
 }
 
-/** Windows adds .txt to a name, and hides it. */
+/** Also matches a hidden `.txt`, which Windows editors append. */
 const READ = /\.(json|jsonl|ndjson)(\.txt)?$/i;
 const isHidden = (name: string): boolean => name.split(sep).some((part) => part.startsWith('.'));
 
-/** The files to read, and in words what is left out of directories. */
+/** Returns the files to read, and a sentence on the files that were skipped in each directory. */
 function filesAt(paths: readonly string[]): { readonly files: ReadonlySet<string>; readonly left: string[] } {
   const [files, left] = [new Set<string>(), [] as string[]];
   for (const path of paths) {
@@ -134,7 +142,7 @@ function filesAt(paths: readonly string[]): { readonly files: ReadonlySet<string
       continue;
     }
     const there = readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) => !isHidden(name)).sort().map((name) => join(path, name));
-    // A pipe would be waited for.
+    // Regular files only: reading a pipe would block.
     const found = there.filter((name) => READ.test(name) && statSync(name, { throwIfNoEntry: false })?.isFile() === true);
     if (found.length === 0) throw new InputError(`${path}: expected .json, .jsonl or .ndjson files in it, got none`);
     for (const name of found) files.add(name);

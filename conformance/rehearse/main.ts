@@ -1,4 +1,4 @@
-/** `cutcheck rehearse` at work: rehearses the chosen faults, each on a fresh cluster, and reports. */
+/** Implements `cutcheck rehearse`: runs each chosen fault on a fresh cluster, and writes the reports. */
 import { availableParallelism, cpus } from 'node:os';
 import { tell } from '../shared/exit.js';
 import { printLines, tellText } from '../shared/print.js';
@@ -21,17 +21,17 @@ import { COLUMNS, fitLine } from '../shared/fit-line.js';
 export interface Options {
   readonly faults: readonly FaultName[];
   readonly seed: number;
-  /** Rounds go on until then; null: each fault once. */
+  /** Repeat the faults for this long; with null, each runs once. */
   readonly forMs: number | null;
-  /** A rehearsal that fails is run again, reduced, and compared with runs that have no cutover. */
+  /** Repeat and shrink a failed rehearsal, and compare it with runs that have no cutover. */
   readonly repeat: boolean;
   readonly out: string;
   readonly anyAddress: boolean;
-  /** So long a cutover takes without a fault; null: it is measured. */
+  /** The duration of a cutover without a fault; with null it is measured. */
   readonly takes: number | null;
-  /** The data of the first run that fails stays in `out`. */
+  /** Keep the data of the first failed run in `out`. */
   readonly keep: boolean;
-  /** So many clusters run at a time; null: as many as the processors allow. */
+  /** The number of parallel clusters; with null it depends on the CPUs. */
   readonly jobs: number | null;
 }
 
@@ -43,13 +43,16 @@ export const listFaults = (): void => printLines(faultNames.map((name) => {
   return `${name.padEnd(27)}${usualFaults.includes(name) ? '' : '(only by name) '}${why}${finding === null ? '' : ` (${pageOf(finding)})`}`;
 }));
 
-/** So many clusters for each processor at the most. */
+/** The maximum number of clusters per CPU. */
 const MOST_JOBS = 3;
 
-/** What a run has used of the processors, and what was left, in milliseconds. */
+/** The CPU time of this run so far, and the machine's idle time, in milliseconds. */
 const used = (): { readonly own: number | null; readonly idle: number } => ({ own: processorTime(), idle: cpus().reduce((sum, { times }) => sum + times.idle, 0) });
 
-/** Nodes wait for each other most of the time. The first run shows how many clusters fit beside it. @param before what was used when it began */
+/**
+ * Estimates from the first run's CPU use how many clusters fit in parallel, since nodes mostly wait.
+ * @param before the CPU times when that run began
+ */
 function jobsAllowed(before: ReturnType<typeof used>): number {
   const now = used();
   if (now.own === null || before.own === null) return availableParallelism();
@@ -66,9 +69,9 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
   const [started, done, notTested]: [Date, Map<number, Rehearsed>, Set<string>] = [new Date(), new Map(), new Set()];
   const rounds = (): readonly Rehearsed[] => [...done].sort(([left], [right]) => left - right).map(([, one]) => one);
   const verdicts = (): readonly RehearsalVerdict[] => rounds().map(({ round }) => round.verdict);
-  /** Of the processes that kept the cluster from running. */
+  /** The last output of the processes that kept the cluster from running. */
   let lastLines: LastLines[] = [];
-  /** @param problem why there are no more rounds; null: they are all there */
+  /** @param problem why the run ended early, or null */
   const report = (verdict: RehearsalVerdict, problem: string | null): void => writeReports(out, {
     schema: 1, version: packageVersion(), started: started.toISOString(), duration_ms: Math.round(performance.now() - begun), name: file.name, seed, verdict, problem, not_tested: [...notTested], rounds: rounds().map(({ round }) => round),
     ...lastLines.length > 0 && { last_lines: lastLines },
@@ -95,7 +98,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
         return;
       }
       const { round } = rehearsed;
-      // Other clusters beside it may have been the reason.
+      // The parallel clusters may have caused this, so repeat it alone.
       if (!alone && (round.verdict === 'undecided' || (round.verdict === 'nothing-ran' && round.checks.some(({ check }) => check === FAULT)))) {
         say(`${fault}: ${round.verdict === 'undecided' ? 'undecided' : 'not tested'} while other clusters ran in parallel; it will be repeated alone`);
         late.push({ fault, seed: own, nth });
@@ -116,7 +119,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
     return left && possible.length > 0 ? { fault: possible[nth % possible.length] ?? 'none', seed: seed + Math.floor(nth / possible.length), nth: nth + 1 } : null;
   };
   let next = 0;
-  // It says whether the others are worth while, and how long a cutover takes.
+  // The run without a fault goes first: it shows whether the others can pass at all, and how long a cutover takes.
   const before = used();
   if (possible[0] === 'none') await play(task(next++) ?? { fault: 'none', seed, nth: 1 }, true);
   const change = done.get(1);
@@ -124,7 +127,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
   else {
     const atATime = Math.min(jobs ?? (change === undefined ? availableParallelism() : jobsAllowed(before)), forMs === null ? possible.length - next : Infinity);
     if (atATime > 1) say(`${atATime} clusters run at a time`);
-    // Each run listens for the signals that end it.
+    // Each parallel run adds signal listeners.
     process.setMaxListeners(process.getMaxListeners() + Math.max(atATime, 0));
     await Promise.all(Array.from({ length: Math.max(atATime, 1) }, async () => {
       for (let one = task(next++); one !== null && problem === null; one = task(next++)) await play(one, atATime <= 1);

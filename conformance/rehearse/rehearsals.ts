@@ -1,4 +1,4 @@
-/** Runs one fault after the other, or several at a time, and finds out what a failure is worth. */
+/** Runs the rehearsal of one fault, and analyses it if it fails. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../shared/make-directory.js';
@@ -27,35 +27,39 @@ export interface Rehearsed {
   readonly halted: boolean;
 }
 
-interface Ways {
+interface Context {
   readonly path: string;
   readonly file: ClusterFile;
   readonly seed: number;
   readonly out: string;
-  /** So long a cutover takes without a fault; null: it is measured. */
+  /** The duration of a cutover without a fault; with null it is measured. */
   readonly takes: number | null;
-  /** A rehearsal that fails is run again, reduced, and compared with runs that have no cutover. */
+  /** Repeat and shrink a failed rehearsal, and compare it with runs that have no cutover. */
   readonly repeat: boolean;
-  /** The data of the first run that fails stays in `out`. */
+  /** Keep the data of the first failed run in `out`. */
   readonly keep: boolean;
   readonly say: (what: string) => void;
   readonly onSignal: (signal: string) => void;
 }
 
 export class Rehearsals {
-  readonly #ways: Ways;
+  readonly #context: Context;
   readonly #times: CutoverTimes;
   #kept: boolean;
 
-  constructor(ways: Ways) {
-    const { file, seed, takes, say: tell, onSignal } = this.#ways = ways;
-    this.#kept = !ways.keep;
+  constructor(context: Context) {
+    const { file, seed, takes, say: tell, onSignal } = this.#context = context;
+    this.#kept = !context.keep;
     this.#times = new CutoverTimes(takes, (links) => inOwnDirectory((home, processes) => cutoverTime(file, links, { home, processes, seed, tell, printed: this.#directory(`measured-on-${links}-links`) }), { onSignal, keepAt: () => null }));
   }
 
-  /** @param nth names its directory @returns a sentence: it cannot be tested @throws NotDriven */
+  /**
+   * @param nth the number in the name of its output directory
+   * @returns the result, or why the fault cannot be tested
+   * @throws NotDriven
+   */
   async run(fault: FaultName, seed: number, nth: number, say: (what: string) => void): Promise<Rehearsed | string> {
-    const { file, path, repeat } = this.#ways;
+    const { file, path, repeat } = this.#context;
     const took = await this.#times.of(fault);
     if (took === null) return 'even without this fault, no cutover was confirmed at this link latency';
     const steps = stepsFor(file, fault, seed, took);
@@ -79,11 +83,11 @@ export class Rehearsals {
       const advice = adviceOn(halt, again);
       return { round: { ...round, ...advice !== null && { advice } }, timeline, halted };
     }
-    return { round: { ...round, ...await this.#worth(steps, seed, failedOf(checks), itTook ?? took ?? 0, say) }, timeline, halted };
+    return { round: { ...round, ...await this.#analyse(steps, seed, failedOf(checks), itTook ?? took ?? 0, say) }, timeline, halted };
   }
 
-  /** Does it fail again, in how few steps, and without the cutover too? */
-  async #worth(steps: readonly Step[], seed: number, failed: readonly string[], took: number, say: (what: string) => void): Promise<Pick<Round, 'repeats' | 'fewest' | 'without_cutover'>> {
+  /** Finds out whether a failure repeats, its fewest steps, and whether it also occurs without the cutover. */
+  async #analyse(steps: readonly Step[], seed: number, failed: readonly string[], took: number, say: (what: string) => void): Promise<Pick<Round, 'repeats' | 'fewest' | 'without_cutover'>> {
     const failsIn = async (fewer: readonly Step[], instead: number | null): Promise<readonly string[]> => failedOf((await this.#play(fewer, seed, { instead, tell: say }).catch(notDriven))?.checks ?? []);
     say(steps.length > 1 ? 'repeating the failed rehearsal, and shrinking its faults' : 'repeating the failed rehearsal');
     const reduced = await reduce(steps, failed, (fewer) => failsIn(fewer, null));
@@ -96,8 +100,8 @@ export class Rehearsals {
     return { repeats: true, fewest: [...reduced.steps], ...compared !== null && { without_cutover: compared } };
   }
 
-  #play(steps: readonly Step[], seed: number, more: Partial<Pick<RoundOptions, 'printed' | 'instead' | 'tell'>>, file = this.#ways.file): Promise<Played> {
-    const { onSignal, out, say: tell } = this.#ways;
+  #play(steps: readonly Step[], seed: number, more: Partial<Pick<RoundOptions, 'printed' | 'instead' | 'tell'>>, file = this.#context.file): Promise<Played> {
+    const { onSignal, out, say: tell } = this.#context;
     return inOwnDirectory((home, processes) => rehearse(file, steps, { home, processes, seed, tell, printed: null, instead: null, ...more }), {
       onSignal, keepAt: ({ checks }) => {
         if (this.#kept || failedOf(checks).length === 0) return null;
@@ -107,22 +111,22 @@ export class Rehearsals {
     });
   }
 
-  /** A new directory for what the nodes of a run print. */
+  /** Creates an empty directory for the nodes' output in one run. */
   #directory(name: string): string {
-    const path = join(this.#ways.out, 'nodes', name);
+    const path = join(this.#context.out, 'nodes', name);
     rmSync(path, { recursive: true, force: true });
     makeDirectory(path);
     return path;
   }
 }
 
-/** A run whose fault had no effect passes nothing. What has failed in it has failed all the same. */
+/** A run whose fault had no effect cannot pass, but it can still fail. */
 const verdictOfRound = (checks: readonly Check[]): RehearsalVerdict => {
   const verdict = verdictOfChecks(checks);
   return verdict === 'conformant' && missedItsFault(checks) ? 'nothing-ran' : verdict;
 };
 
-/** A cluster that does not start this time tells nothing. */
+/** Treats a repeat whose cluster does not start as inconclusive. */
 const notDriven = (error: unknown): null => {
   if (error instanceof NotDriven) return null;
   throw error;

@@ -1,4 +1,7 @@
-/** One rehearsal: a fresh cluster, clients, the steps of a timetable with the cutover among them, and then the verdict. All that is known of it afterwards is a `Round`. */
+/**
+ * Runs one rehearsal: it starts a fresh cluster and clients, executes a timetable with the cutover, and runs the
+ * checks.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
@@ -33,15 +36,18 @@ import { TELL_MS, withProgress } from './cluster/waits.js';
 import { longestGap, watchLeaders, type Span, type Timeline } from './report/timeline.js';
 import type { Seen } from './checks/observations.js';
 
-/** So many writes are confirmed before the steps begin, and again after the cutover. */
+/** The number of acknowledged writes that a run waits for, before the steps and again after the cutover. */
 const WRITES = 20;
-const LOOK_MS = 50;
-/** An event up to so long before a gap can be its cause: a write may still be confirmed just after the event. */
+const POLL_MS = 50;
+/** An event up to this long before a write outage may be its cause, since writes in flight can still succeed. */
 const GAP_BEGINS_MS = 500;
-/** After the change, clients whose calls have all failed for so long are locked out: a slow machine answers late, and does not refuse everything. */
+/**
+ * Clients count as locked out after this long with only failed calls. A slow machine delays calls, but does not refuse
+ * all.
+ */
 const [LOCKED_OUT_MS, REFUSED] = [30_000, 3];
 
-/** What happened, in milliseconds since the clients began. */
+/** An event of the run. `at` is in milliseconds since the clients started. */
 export interface Happened { readonly at: number; readonly what: string }
 
 /** A finished rehearsal. */
@@ -50,15 +56,15 @@ export interface Round {
   readonly events: readonly Happened[];
   readonly timeline: Timeline;
   readonly refusals: readonly Refusal[];
-  /** Where a check failed: what the nodes said, and do not say when all is well. */
+  /** After a failed check, the nodes' output that does not occur in normal operation. */
   readonly quotes: readonly string[];
-  /** Of each node that has exited by itself, and of each program of the user that has crashed. */
+  /** The last output of each node that exited unexpectedly, and of each crashed program of the user. */
   readonly lastLines: readonly LastLines[];
   /** Which round each node runs in the end; null if the change restarts no node. */
   readonly configurations: string | null;
   readonly halt: Halt | null;
   readonly slowness: Slowness | undefined;
-  /** So long the first request took, if it was confirmed. */
+  /** The duration of the first cutover request, if it was confirmed. */
   readonly took: number | null;
 }
 
@@ -67,13 +73,13 @@ export interface RoundOptions {
   readonly processes: Processes;
   readonly seed: number;
   readonly tell: (what: string) => void;
-  /** What the nodes print is kept there, and the calls of the clients; null: nowhere. */
+  /** The directory for the nodes' output and the client history, or null. */
   readonly printed: string | null;
-  /** Null: the cutover is requested. Else the run has none, and waits for so many milliseconds. */
+  /** For a run without a cutover, the milliseconds to wait in its place; otherwise null. */
   readonly instead: number | null;
 }
 
-/** @throws NotDriven when the cluster does not come so far that anything can be judged */
+/** @throws NotDriven if the cluster fails before anything can be checked */
 export async function rehearse(file: ClusterFile, steps: readonly Step[], options: RoundOptions): Promise<Round> {
   const cluster = await Cluster.start(file, options.home, options.processes, options.printed, options.tell);
   const refusals = new Refusals();
@@ -87,7 +93,7 @@ export async function rehearse(file: ClusterFile, steps: readonly Step[], option
     events.push({ at: Math.round(clients.now), what });
     options.tell(`${(clients.now / 1000).toFixed(1).padStart(6)} s  ${what}`);
   };
-  // The leader is known at each moment: an answer may take longer than the moment that a fault is meant for.
+  // Track the leader continuously, since asking only when a fault is due could miss its moment.
   const leaders = watchLeaders(store, () => clients.now, (id) => {
     cluster.leader = cluster.member(id);
     happened(`${id} leads`);
@@ -95,19 +101,19 @@ export async function rehearse(file: ClusterFile, steps: readonly Step[], option
   try {
     return await judged({ cluster, refusals, store, clients, load, events, happened, leaders }, steps, options);
   } finally {
-    // The load, the clients and the watch for leaders do not end by themselves. End them also when the run has failed.
+    // These run in the background, and must be stopped even if the run has failed.
     load.end();
     await Promise.all([clients.stop(), leaders()]);
     cluster.close();
   }
 }
 
-interface Ways {
+interface Context {
   readonly cluster: Cluster; readonly refusals: Refusals; readonly store: Store; readonly clients: Clients; readonly load: Load;
   readonly events: readonly Happened[]; readonly happened: (what: string) => void; readonly leaders: ReturnType<typeof watchLeaders>;
 }
 
-async function judged({ cluster, refusals, store, clients, load, events, happened, leaders }: Ways, steps: readonly Step[], { seed, instead, printed, tell }: RoundOptions): Promise<Round> {
+async function judged({ cluster, refusals, store, clients, load, events, happened, leaders }: Context, steps: readonly Step[], { seed, instead, printed, tell }: RoundOptions): Promise<Round> {
   const { file } = cluster;
   const [ended, answers, faults]: [(Ended & { readonly at: number })[], Answered[], Span[]] = [[], [], []];
   cluster.onEnded = (one) => {
@@ -115,25 +121,25 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
     happened(`${one.id} exited: ${one.why}`);
   };
   const work = new Steps({ cluster, clients, store, answers, faults, happened, instead, seed, load });
-  /** Since the change, or since the last success or fault after it, all calls have failed. */
+  /** Returns for how long all calls have failed, counted from the change, or the last success or fault after it. */
   const silentFor = (): number => {
     const changed = answers.find(({ done }) => done)?.end;
     if (changed === undefined || work.busy) return 0;
     const from = greatest([changed, clients.calls.findLast(({ end }) => end !== null)?.end ?? 0, ...faults.map((fault) => fault.until)]);
     return clients.failed.filter(({ end }) => end > from).length < REFUSED ? 0 : clients.now - from;
   };
-  const brokenOff = (): string | null => {
+  const abortReason = (): string | null => {
     if (cluster.portConflict !== null) return 'a port was in use';
     if (ended.length > 0) return 'a node had exited';
     if (cluster.crashes.fatal !== null) return 'a program had crashed';
     if (work.halt !== null) return 'the change had stopped';
     return silentFor() >= LOCKED_OUT_MS ? 'all client calls failed' : null;
   };
-  /** @param what is told again and again; left out: the wait belongs to the plan */
+  /** Waits for a condition, unless the run is aborted. @param what if given, it is printed as progress */
   const until = async (holds: () => boolean, ms: number, what?: string): Promise<boolean> => {
     const begun = clients.now;
     const timer = what === undefined ? undefined : setInterval(() => tell(`waiting for ${what} for ${((clients.now - begun) / 1000).toFixed(0)} s; the last error of a call: ${refusals.last}`), TELL_MS);
-    while (!holds() && brokenOff() === null && clients.now < begun + ms) await after(Math.min(LOOK_MS, Math.max(begun + ms - clients.now, 1)));
+    while (!holds() && abortReason() === null && clients.now < begun + ms) await after(Math.min(POLL_MS, Math.max(begun + ms - clients.now, 1)));
     clearInterval(timer);
     return holds();
   };
@@ -145,7 +151,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const alone = await answerAlone(cluster, old);
   clients.begin();
   const written = (): number => clients.since(0, 'write').length;
-  // Who refuses all writes for so long does not take any later.
+  // Give up early on a store that refuses every write.
   const refused = (): boolean => clients.now > LOCKED_OUT_MS && written() === 0 && clients.failed.length >= REFUSED;
   await until(() => written() >= WRITES || refused(), patient(60_000), 'the first writes');
   if (written() < WRITES) {
@@ -165,15 +171,15 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
     if (step.after !== undefined) await until(() => answers.length > 0 || work.rounds.length >= (step.round ?? Infinity), Infinity);
     const from = step.after === undefined ? begun : clients.now;
     await until(() => clients.now >= from + step.at, from + step.at - clients.now);
-    if (brokenOff() === null) await work.take(step);
+    if (abortReason() === null) await work.take(step);
   }));
   const lastFault = Math.max(begun, greatest(faults.map((fault) => fault.until)));
 
   const writes = (): number | null => clients.calls.find(({ does, end }) => does === 'write' && end !== null && end > lastFault)?.end ?? null;
   await until(() => writes() !== null, patient(3 * RECOVERY_MS), 'a write after the last fault');
   const recovered = writes();
-  // A request that failed may be repeated: that is what an operator does. A restart that failed ends the change.
-  for (const deadline = clients.now + patient(30_000); brokenOff() === null && recovered !== null && !answers.some(({ done }) => done) && clients.now < deadline;) {
+  // Retry a failed request, as an operator would. A failed restart ends the change.
+  for (const deadline = clients.now + patient(30_000); abortReason() === null && recovered !== null && !answers.some(({ done }) => done) && clients.now < deadline;) {
     if (!await work.requestCutover()) await after(1_000);
   }
   const confirmed = answers.find(({ done }) => done)?.end ?? null;
@@ -181,7 +187,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const known = clients.now;
   if (confirmed !== null) await until(() => clients.since(known, 'write').length >= WRITES, patient(3 * RECOVERY_MS), 'writes after the change');
   const back = steps.some(({ how }) => goesBack(how));
-  const [why, silent] = [brokenOff(), silentFor()];
+  const [why, silent] = [abortReason(), silentFor()];
   const stopped = clients.now;
   await clients.stop();
   const searched = search === null || confirmed === null || back ? null : await search.end(confirmed);
@@ -196,7 +202,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   if (cluster.portConflict !== null) throw cluster.portConflict;
   load.end();
   const found = longestGap(clients.calls, begun, stopped, faults);
-  // What happened as it began is its cause, most often.
+  // The first event near the start of the outage is usually its cause.
   const gap = found && { ...found, what: events.find(({ at }) => at >= found.from - GAP_BEGINS_MS && at < found.until)?.what ?? '' };
   const configurations = configurationsOf(cluster.members.filter(({ running }) => running?.exit === null));
   const seen: Seen = {
@@ -233,23 +239,26 @@ const NEED_ANSWERS = [
   'all-catch-up',
 ];
 
-/** The run has not passed, and a crashed program of the user explains all that went wrong. */
+/** Has the run not passed, for reasons that a crash of the user's program could all explain? */
 function mayFollowFromCrash(checks: readonly Check[], explained: readonly string[]): boolean {
   const failed = checks.filter(({ verdict }) => verdict === 'failed');
   return checks.some(({ verdict }) => verdict === 'failed' || verdict === 'undecided')
     && failed.every(({ check, what }) => explained.includes(check) || (check === 'each-node-answers' && !/ value for /.test(what)));
 }
 
-/** What the nodes have printed that may explain the failed checks. The suspects are the nodes that these checks name. */
+/** Returns the nodes' output that may explain the failed checks. The suspects are the nodes that these checks name. */
 function quotesFor({ printed, members }: Cluster, checks: readonly Check[], ended: readonly Ended[]): readonly string[] {
   if (ended.length > 0) return printed.unusual(ended.map(({ id }) => id));
   const failed = checks.filter(({ verdict }) => verdict === 'failed');
-  // Behind "says:" stand the words of the store, which may name any node.
+  // Skip the store's own text after "says:", which may name any node.
   const words = new Set(failed.flatMap(({ what }) => what.replace(/says: .*?(?=; n\d|$)/g, '').match(/\bn\d+\b/g) ?? []));
   return failed.length === 0 ? [] : printed.onlyAt(members.map(({ id }) => id).filter((id) => words.has(id)));
 }
 
-/** The nodes that do not work as they should, with what "took_effect" has said last; null: the file has none. @param back in the old way, and not in the new one */
+/**
+ * Lists the nodes for which "took_effect" has the wrong result, or returns null without that command.
+ * @param back after a rollback, the command must fail
+ */
 async function unchangedNodes(cluster: Cluster, back: boolean): Promise<readonly string[] | null> {
   const { took_effect: tell } = cluster.file;
   if (tell === undefined) return null;

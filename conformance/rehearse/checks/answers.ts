@@ -1,14 +1,20 @@
-/** Says in words what is wrong with the answers that clients got: a stale read, an older value that stayed, or a value that is gone. */
+/**
+ * Classifies a violation of linearizability for the report: a stale read, a rollback to an older value, or a lost
+ * value.
+ */
 import { firstUnexplained, grouped, type ClientCall, type Unexplained } from '../../shared/faults/history.js';
 import { count } from '../../../spec/common/text.js';
 
-/** A read that returned a value after a newer one had taken its place. */
+/** A read that returned a value which had already been overwritten. */
 interface OldRead {
   readonly read: ClientCall;
-  /** The newer value, and when it was there for certain: its write was confirmed, or a client had read it. */
+  /**
+   * The newer value, and the time from which it was certainly stored: its write was acknowledged, or a read returned
+   * it.
+   */
   readonly newer: string | null;
   readonly since: number;
-  /** When the newer value was read again after that; null: never. */
+  /** When a later read returned the newer value again; null if none did. */
   readonly again: number | null;
   /** No write of the key began after this read had begun. */
   readonly stayed: boolean;
@@ -20,7 +26,7 @@ const SHOWN = 10;
 const shown = (value: string | null): string => value === null ? 'no value' : value.length > SHOWN ? `${value.slice(0, SHOWN)}…` : value;
 const endOf = ({ end }: ClientCall): number => end ?? Infinity;
 
-/** @param time prints a moment of the calls */
+/** Describes a violation. @param time formats a timestamp of the calls */
 export function told(calls: readonly ClientCall[], { key, why, calls: contradict }: Unexplained, time: (at: number) => string): Told {
   const old = [...grouped(calls, (call) => call.key).values()].flatMap(oldReads);
   const sentence = ({ read, newer, since }: OldRead): string => `${read.key} had ${shown(read.value)} at ${time(endOf(read))}, though ${shown(newer)} was already stored at ${time(since)}`;
@@ -35,10 +41,10 @@ export function told(calls: readonly ClientCall[], { key, why, calls: contradict
   return { kind: 'other', what: `the history of ${key} is inconsistent: ${why}` };
 }
 
-/** The old reads of one key, by their times. */
+/** Finds the reads of one key that returned an overwritten value, in the order of their starts. */
 function oldReads(calls: readonly ClientCall[]): readonly OldRead[] {
   const done = calls.filter(({ end }) => end !== null).toSorted((left, right) => endOf(left) - endOf(right));
-  // From its first answer on, a value was there or had been replaced. That there is none was so from the beginning.
+  // The time from which each value was certainly written. The absence of a value holds from the start.
   const there = new Map<string | null, number>([[null, -Infinity]]);
   const lastRead = new Map<string | null, number>();
   for (const { does, value, start, end } of done) {
@@ -48,7 +54,7 @@ function oldReads(calls: readonly ClientCall[]): readonly OldRead[] {
   const writes = calls.filter(({ does, value }) => does === 'write' && there.has(value)).map(({ value, start }) => ({ value, start, since: there.get(value) ?? Infinity })).toSorted((left, right) => left.since - right.since);
   const lastWrite = calls.reduce((last, { does, start }) => does === 'write' ? Math.max(last, start) : last, -Infinity);
   const found: OldRead[] = [];
-  // Of the values that were there when a read began, the one whose write began last.
+  // Among the values that were certainly written when a read began, the one whose write began last.
   let [latest, next]: [typeof writes[number] | undefined, number] = [undefined, 0];
   for (const read of done.filter(({ does }) => does === 'read').toSorted((left, right) => left.start - right.start)) {
     for (let write = writes[next]; write !== undefined && write.since <= read.start; write = writes[next += 1]) if (latest === undefined || write.start > latest.start) latest = write;
@@ -59,7 +65,9 @@ function oldReads(calls: readonly ClientCall[]): readonly OldRead[] {
   return found;
 }
 
-/** Of two values that were written at the same time: one, then the other, and the first one again. Null: there is no such row. */
+/**
+ * Finds three consecutive calls that saw the values A, B and A, as with two concurrent writes. Null if there are none.
+ */
 function backAndForth(calls: readonly ClientCall[]): readonly ClientCall[] | null {
   const done = calls.toSorted((left, right) => endOf(left) - endOf(right));
   for (const value of new Set(calls.map((call) => call.value))) {
@@ -71,17 +79,17 @@ function backAndForth(calls: readonly ClientCall[]): readonly ClientCall[] | nul
   return null;
 }
 
-/** The first answer without an explanation, told in words; null: all have one. */
+/** Describes the earliest violation of linearizability, or returns null. */
 export function wrongAnswer(calls: readonly ClientCall[], time: (at: number) => string): Told | null {
   const found = firstUnexplained(calls);
   return found && told(calls, found, time);
 }
 
 /**
- * The calls of a store whose reads may be stale: what a read returned may have been current at any time since it was written. Only what is read in the end has
- * to be the last value.
+ * Relaxes a history for a store with stale reads: each read is stretched back to the write of its value. Only the final
+ * reads must return the latest value.
  *
- * @param settled the clients wrote nothing from this moment on
+ * @param settled the time from which the clients wrote nothing
  */
 export function forgiven(calls: readonly ClientCall[], settled: number): readonly ClientCall[] {
   const written = new Map(calls.flatMap(({ key, does, value, start }) => does === 'write' ? [[`${key} ${value}`, start] as const] : []));

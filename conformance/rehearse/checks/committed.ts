@@ -1,37 +1,44 @@
 /**
- * Finds the entries of exported logs that count. An entry that a later leader has replaced does not count: it is no mistake of the store.
+ * Drops the uncommitted entries from exported logs. An entry that a later leader has replaced is no mistake of the
+ * store.
  *
- * Of all logs the newest has every committed entry: the one with the highest last term, and of these the longest. A higher term alone says nothing: the lower one may
- * have been committed, and the entry with the higher one never (the Raft paper, figure 8).
+ * The most up-to-date log has every committed entry: the one with the highest last term, and of these the longest. A
+ * higher term at one index proves nothing, since the entry of the lower term may be the committed one (the Raft paper,
+ * figure 8).
  */
 import type { Entry, Logs } from './log-entry.js';
 
 type Log = readonly Entry[];
 const termOf = ({ term = 0n }: Entry): bigint => term;
 
-/** Each log without what cannot have been committed, by index. */
+/** Returns each log sorted by index, without the entries that cannot have been committed. */
 export function committed(exported: Logs): Logs {
-  const logs = new Map([...exported].map(([node, entries]) => [node, standing(entries)]));
+  const logs = new Map([...exported].map(([node, entries]) => [node, withoutOverwritten(entries)]));
   const known = knownLog([...logs.values()]);
   return new Map([...logs].map(([node, entries]) => {
-    const end = departure(entries, known);
+    const end = firstConflict(entries, known);
     return [node, end < 0 ? entries : entries.slice(0, end)];
   }));
 }
 
-/** A store may print its newest entry first, or all that its files still have. Of what was written again only the last counts. */
-function standing(printed: Log): Log {
+/**
+ * Sorts a log, and drops overwritten entries: a store may export in any order, and include stale parts of its files.
+ */
+function withoutOverwritten(printed: Log): Log {
   const before = (one: Entry, other: Entry): number => one.index === other.index ? Number(termOf(other) - termOf(one)) : one.index < other.index ? -1 : 1;
   const sorted = printed.every((entry, at) => at === 0 || before(printed[at - 1] ?? entry, entry) <= 0) ? printed : [...printed].sort(before);
   let newest = 0n;
   return sorted.filter(({ term = newest }) => {
-    const stands = term >= newest;
-    if (stands) newest = term;
-    return stands;
+    const isCurrent = term >= newest;
+    if (isCurrent) newest = term;
+    return isCurrent;
   });
 }
 
-/** The newest log. Where it begins late, those that share an entry with it tell what came before: two logs that have one entry with the same term agree on all before it. */
+/**
+ * Returns the most up-to-date log. If it is compacted, logs that share an entry with it supply the earlier part, since
+ * two logs with the same index and term agree on all before it.
+ */
 function knownLog(logs: readonly Log[]): Log {
   const isNewer = (one: Entry | undefined, other: Entry | undefined): boolean =>
     one !== undefined && (other === undefined || (termOf(one) === termOf(other) ? one.index > other.index : termOf(one) > termOf(other)));
@@ -52,8 +59,8 @@ function shares(log: Log, known: Log): boolean {
   });
 }
 
-/** The first entry of a log that cannot stand in the known one, in which terms never fall; -1: there is none. */
-function departure(log: Log, known: Log): number {
+/** Returns the position of the first entry that conflicts with the known log, in which terms never decrease, or -1. */
+function firstConflict(log: Log, known: Log): number {
   let at = 0;
   return log.findIndex(({ index, term }) => {
     while ((known[at]?.index ?? index) < index) at += 1;

@@ -1,4 +1,4 @@
-/** Reads what stores and tools have exported as JSON, one object after the other, so that a file may be larger than the memory. */
+/** A streaming reader for exported JSON, so that a file may be larger than the memory. */
 import type { z } from 'zod';
 import { InputError } from '../../../spec/common/errors.js';
 import { parseJson } from '../../shared/read-json.js';
@@ -6,15 +6,21 @@ import { textIn } from '../../shared/read-text.js';
 import { heapBytes } from './memory.js';
 import { fieldOf } from './spellings.js';
 
-/** A value of a file, and the line in which it begins. */
+/** A top-level value, and the line on which it begins. */
 export interface Exported { readonly value: unknown; readonly line: number }
 
-/** An object has no more characters. If a bracket is missing, all that follows would belong to it. */
+/**
+ * The maximum length of one object. Without it, a missing bracket would make the reader buffer the rest of the file.
+ */
 const LONGEST = Math.min(1 << 26, Math.floor(heapBytes() / 2 ** 24) * 2 ** 20);
 const [TAB, LINE_FEED, RETURN, SPACE, QUOTE, COMMA, OPEN_LIST, BACKSLASH, CLOSE_LIST, OPEN, CLOSE] = [...'\t\n\r ",[\\]{}'].map((char) => char.charCodeAt(0));
 const isBlank = (char: number): boolean => char === SPACE || char === LINE_FEED || char === RETURN || char === TAB;
 
-/** The values of a file: each line has one, or they stand one after the other, or in a list. @param name for messages @throws InputError that names the line */
+/**
+ * Yields the values of a file: JSON Lines, concatenated values, or the items of an array.
+ * @param name the file's name in messages
+ * @throws InputError that names the line
+ */
 export function* valuesIn(path: string, name = path): Generator<Exported> {
   // `start` is where a value begins, and -1 between two of them.
   let [text, at, start, line, begun] = ['', 0, -1, 1, 1];
@@ -27,7 +33,7 @@ export function* valuesIn(path: string, name = path): Generator<Exported> {
       const endsLine = char === RETURN || (char === LINE_FEED && last !== RETURN);
       last = char;
       if (quoted) {
-        // No text goes on in the next line: this is a mistake, which the parser names.
+        // A string cannot span lines, so let the parser report the error.
         if (endsLine) valueOf(text.slice(start, at + 1), begun);
         if (char === BACKSLASH) at += 1;
         else if (char === QUOTE) quoted = false;
@@ -56,7 +62,7 @@ export function* valuesIn(path: string, name = path): Generator<Exported> {
       }
     }
     if (start >= 0 && at - start > LONGEST) {
-      // Inside a string, no bracket is missing, and the parser would only find the end of what was read.
+      // Let the parser report a missing bracket. Inside a string, it would only complain about the end of the buffer.
       if (!quoted) valueOf(text, begun);
       throw new InputError(`${name}: line ${begun}: expected an object of up to ${LONGEST / 2 ** 20} MB, got a larger one`);
     }
@@ -67,7 +73,7 @@ export function* valuesIn(path: string, name = path): Generator<Exported> {
   if (inList) throw new InputError(`${name}: line ${line}: expected "]" after the last entry, got the end of the file: is it truncated?`);
 }
 
-/** @throws InputError that names the line and the member with a mistake */
+/** Validates a value. @throws InputError that names the line and the invalid field */
 export function parsed<T>(name: string, schema: z.ZodType<T>, { value, line }: Exported): T {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;

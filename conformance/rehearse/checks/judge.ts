@@ -1,4 +1,4 @@
-/** The verdict on a rehearsal, check by check. It knows nothing of the formats of a store. */
+/** The checks of a rehearsal. They use only its observations, and know nothing of the store's formats. */
 import type { ClientCall } from '../../shared/faults/history.js';
 import { count } from '../../../spec/common/text.js';
 import { forgiven, wrongAnswer } from './answers.js';
@@ -10,13 +10,13 @@ import { RECOVERY_MS } from '../cluster/patience.js';
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** Without "longest_gap" in the file. Elections took up to 15 on a busy machine. */
+/** The default of "longest_gap". Elections took up to 15 s on a busy machine. */
 const LONGEST_GAP_S = 30;
 
-/** The machine took at least half of this time away: who is late may be innocent. */
-const heldUp = ({ lost }: Seen, from: number, until: number): boolean => lost(from, until) * 2 > until - from;
+/** Did machine load cost at least half of this interval? Then a missed deadline may not be the store's fault. */
+const wasOverloaded = ({ lost }: Seen, from: number, until: number): boolean => lost(from, until) * 2 > until - from;
 
-/** Each check with what it saw. Who was only late on a busy machine is not accused. */
+/** Runs all checks. A deadline that was missed on an overloaded machine gives `undecided`, and not `failed`. */
 export function judge(file: ClusterFile, seen: Seen): readonly Check[] {
   const shown = [{ check: 'no-plaintext', ...noPlaintext(file, seen) }, ...logChecks(file, seen)];
   return [
@@ -39,21 +39,21 @@ export function judge(file: ClusterFile, seen: Seen): readonly Check[] {
   ];
 }
 
-/** The check of a fault that had no effect. */
+/** The name of the check that reports a fault without an effect. */
 export const FAULT = 'fault';
-/** A fault had no effect, so the run says nothing about that fault. */
+/** Did a fault have no effect? Then the run says nothing about that fault. */
 export const missedItsFault = (checks: readonly Check[]): boolean => checks.some(({ check, verdict }) => verdict === 'not-tested' && (check === FAULT || check === 'isolation'));
 
-/** What tells something without a cutover too. */
+/** The checks that also apply to a run without a cutover. */
 export const WITHOUT_CUTOVER: readonly string[] = ['history', 'old-keys', 'nodes-run', 'writes-return', 'longest-gap', 'new-leader', 'each-node-leads', 'each-node-answers', 'all-catch-up'];
 
-/** The client calls, as far as the file does not excuse them. */
+/** The client history, relaxed if the cluster file allows stale reads. */
 export const judgedCalls = ({ stale_reads: stale }: Pick<ClusterFile, 'stale_reads'>, { calls, settled }: Pick<Seen['clients'], 'calls' | 'settled'>): readonly ClientCall[] => stale === true ? forgiven(calls, settled) : calls;
 
-type Told = Omit<Check, 'check'>;
+type Outcome = Omit<Check, 'check'>;
 
-/** @param time prints a moment of the calls */
-export function history({ calls }: { readonly calls: readonly ClientCall[] }, time = (at: number): string => `${(at / 1000).toFixed(3)} s`): Told {
+/** Checks linearizability. @param time formats a timestamp of the calls */
+export function history({ calls }: { readonly calls: readonly ClientCall[] }, time = (at: number): string => `${(at / 1000).toFixed(3)} s`): Outcome {
   const reads = calls.filter(({ does }) => does === 'read').length;
   const wrong = wrongAnswer(calls, time);
   if (wrong !== null) return { verdict: 'failed', what: wrong.what };
@@ -61,7 +61,7 @@ export function history({ calls }: { readonly calls: readonly ClientCall[] }, ti
   return { verdict: 'passed', what: `${calls.length - reads} writes and ${reads} reads are linearizable` };
 }
 
-function oldKeys({ stale_reads: excused }: ClusterFile, { old: { values, answers }, brokenOff }: Seen): Told {
+function oldKeys({ stale_reads: excused }: ClusterFile, { old: { values, answers }, brokenOff }: Seen): Outcome {
   if (values.size === 0) return { verdict: 'not-tested', what: 'no key was written before the cutover' };
   const all = count(values.size, 'key');
   const wrong = answers.find(({ lost }) => lost.length > 0);
@@ -78,32 +78,32 @@ function oldKeys({ stale_reads: excused }: ClusterFile, { old: { values, answers
   return { verdict: 'passed', what: `all ${all} from before the cutover have their values${answers.length > 1 ? ` under each of ${answers.length} leaders` : under(answers[0]?.leader ?? null)}` };
 }
 
-function nodesRun({ ended }: Seen): Told {
+function nodesRun({ ended }: Seen): Outcome {
   const own = ended.filter(({ foreign }) => !foreign);
   const [first] = ended;
   if (first === undefined) return { verdict: 'passed', what: 'no node exited unexpectedly' };
-  // If memory runs out, the system kills a process with SIGKILL. So a node that was killed is not a failure of the store for certain.
+  // The kernel's OOM killer also sends SIGKILL, so a killed node is not certainly a failure of the store.
   return own.length === 0 ? { verdict: 'undecided', what: `${first.id} was killed from outside the rehearsal` } : { verdict: 'failed', what: own.map(({ id, why }) => `${id} exited unexpectedly: ${why}`).join('; ') };
 }
 
-/** Reads were answered all the time, and no write was: that is not for want of a processor. */
+/** Reads succeed while every write fails, which machine load cannot explain. */
 const refusesWrites = ({ clients }: Seen, from: number): boolean => clients.since(from, 'read').length >= 5
   && clients.failed.filter(({ does, start }) => does === 'write' && start >= from).length >= 3 && clients.since(from, 'write').length === 0;
 
-function writesReturn({ longest_gap: limit = RECOVERY_MS / 1000 }: ClusterFile, seen: Seen): Told {
+function writesReturn({ longest_gap: limit = RECOVERY_MS / 1000 }: ClusterFile, seen: Seen): Outcome {
   const { recovered, lastFault, clients, brokenOff, lost } = seen;
   const since = seen.faulted ? 'after the last fault' : 'after the change began';
   if (recovered === null) {
     if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
-    return { verdict: refusesWrites(seen, lastFault) || !heldUp(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was acknowledged ${since}; ${clients.since(lastFault, 'read').length} reads were answered` };
+    return { verdict: refusesWrites(seen, lastFault) || !wasOverloaded(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was acknowledged ${since}; ${clients.since(lastFault, 'read').length} reads were answered` };
   }
   const took = recovered - lastFault;
   if (took <= limit * 1000) return { verdict: 'passed', what: `a write was acknowledged ${seconds(took)} ${since}` };
   return { verdict: took - lost(lastFault, recovered) > limit * 1000 ? 'failed' : 'undecided', what: `the first write was acknowledged ${seconds(took)} ${since}; the limit is ${seconds(limit * 1000)}` };
 }
 
-/** Every second counts in which clients could not write, but for those in which a fault lasted. */
-function longestGap({ longest_gap: given, downtime }: ClusterFile, { gap, lost }: Seen): Told {
+/** Checks the longest write outage. Time during an injected fault does not count. */
+function longestGap({ longest_gap: given, downtime }: ClusterFile, { gap, lost }: Seen): Outcome {
   if (gap === null) return { verdict: 'undecided', what: 'the run ended too early' };
   const what = `no write was acknowledged for ${seconds(gap.ms)}${gap.what === '' ? '' : `, starting with this event: ${gap.what}`}`;
   if (given === undefined && downtime === true) return { verdict: 'passed', what: `${what}; "downtime" allows it` };
@@ -113,33 +113,33 @@ function longestGap({ longest_gap: given, downtime }: ClusterFile, { gap, lost }
   return { verdict: gap.ms - slow > limit ? 'failed' : 'undecided', what: `${what}; the limit is ${seconds(limit)}, and load on this machine explains ${seconds(slow)}` };
 }
 
-const clientsServed = ({ lockedOut }: Seen): Told => lockedOut === null ? { verdict: 'passed', what: 'client calls succeeded after the change' }
+const clientsServed = ({ lockedOut }: Seen): Outcome => lockedOut === null ? { verdict: 'passed', what: 'client calls succeeded after the change' }
   : { verdict: 'failed', what: `after the change all client calls failed for ${seconds(lockedOut.ms)}; the last answer: ${lockedOut.said}` };
 
-/** Who has ended, or repeats an error, does not come back on a faster machine either. */
-function nodesReturn(seen: Seen): Told {
+/** A node that has exited or repeats an error fails on a busy machine too, since more time would not help. */
+function nodesReturn(seen: Seen): Outcome {
   const { halt, answers, clients } = seen;
   if (halt === null) return answers.some(({ done }) => done) ? { verdict: 'passed', what: `each restarted node came back: ${seen.configurations}` } : { verdict: 'undecided', what: 'not all nodes were restarted' };
   const { nodes, round, why, certain, others } = halt;
   const when = round === 0 ? 'in the rollback' : `in round ${round}`;
   const who = nodes.length === 0 ? `the cluster was not healthy before a restart ${when}` : `${nodes.join(', ')} did not come back from ${nodes.length === 1 ? 'its' : 'their'} restart ${when}`;
   const [last] = answers;
-  return { verdict: certain || !heldUp(seen, last?.start ?? 0, last?.end ?? clients.now) ? 'failed' : 'undecided', what: `${who}: ${why}${others === '' ? '' : `. The change stopped there: ${others}`}` };
+  return { verdict: certain || !wasOverloaded(seen, last?.start ?? 0, last?.end ?? clients.now) ? 'failed' : 'undecided', what: `${who}: ${why}${others === '' ? '' : `. The change stopped there: ${others}`}` };
 }
 
-/** Done means: writes go on. Whether later entries are encrypted the files show. */
-function cutoverAnswer(seen: Seen): Told {
+/** Checks that the cutover was confirmed, and that writes continued. Other checks verify the encryption. */
+function cutoverAnswer(seen: Seen): Outcome {
   const { answers, clients, brokenOff } = seen;
   const done = answers.find((answer) => answer.done);
   const last = answers.at(-1);
   if (last === undefined) return { verdict: 'undecided', what: 'the cutover was not requested' };
-  if (done === undefined) return { verdict: brokenOff !== null || (heldUp(seen, last.start, last.end) && !refusesWrites(seen, last.start)) ? 'undecided' : 'failed', what: `${count(answers.length, 'request')}, and none was confirmed; the last answer: ${last.said}` };
+  if (done === undefined) return { verdict: brokenOff !== null || (wasOverloaded(seen, last.start, last.end) && !refusesWrites(seen, last.start)) ? 'undecided' : 'failed', what: `${count(answers.length, 'request')}, and none was confirmed; the last answer: ${last.said}` };
   if (clients.since(done.end, 'write').length > 0) return { verdict: 'passed', what: `confirmed after ${seconds(done.end - done.start)}, and writes continued` };
   return { verdict: brokenOff === null && refusesWrites(seen, done.end) ? 'failed' : 'undecided', what: 'the cutover was confirmed, but no later write was acknowledged' };
 }
 
-/** Passes only if something shows that the nodes work in another way than before. */
-function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: readonly Check[]): Told {
+/** Passes only on evidence that the change has taken effect: "took_effect", the logs, or the log files. */
+function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: readonly Check[]): Outcome {
   if (!answers.some(({ done }) => done)) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
   if (back && unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: 'all nodes are back on the old configuration' } : { verdict: 'failed', what: `the new configuration is still in effect on ${unchanged.join(', ')}` };
   if (unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: `the change took effect on all nodes${leftOut.length === 0 ? '' : ` except ${leftOut.join(' and ')}, which the restarts left out`}` } : { verdict: 'failed', what: `"took_effect" fails for ${unchanged.join(', ')}` };
@@ -148,18 +148,18 @@ function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: reado
   return { verdict: 'not-tested', what: 'nothing shows whether the cutover took effect: the cluster file has no "took_effect", and no "log" or "log_files" with readable values' };
 }
 
-function eachLeads({ lead, leader }: ClusterFile, seen: Seen): Told {
+function eachLeads({ lead, leader }: ClusterFile, seen: Seen): Outcome {
   const { nodes, led: { of, why, refuses = false, from = 0 }, brokenOff, clients } = seen;
   if (lead === undefined || leader === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "leader" or no "lead"' };
   if (of.length === nodes) return { verdict: 'passed', what: `each of ${nodes} nodes has led, and reads and a write succeeded while it led` };
-  return { verdict: (heldUp(seen, from, clients.now) && !refuses) || brokenOff !== null ? 'undecided' : 'failed', what: why ?? 'not every node became leader' };
+  return { verdict: (wasOverloaded(seen, from, clients.now) && !refuses) || brokenOff !== null ? 'undecided' : 'failed', what: why ?? 'not every node became leader' };
 }
 
-/** A node that refuses what the others answer has failed, on a busy machine too: it was asked again and again. */
-function eachAnswers(seen: Seen): Told {
+/** A refusal fails on a busy machine too, since it was retried many times. Only timeouts are excused. */
+function eachAnswers(seen: Seen): Outcome {
   const { own, brokenOff, led, nodes, clients } = seen;
   if (own === null) return { verdict: 'undecided', what: brokenOff ?? 'the nodes were not queried one by one' };
-  const slow = heldUp(seen, led.from ?? 0, clients.now);
+  const slow = wasOverloaded(seen, led.from ?? 0, clients.now);
   if (own.away !== null) return { verdict: slow ? 'undecided' : 'failed', what: `${own.missed} was killed after the change, and did not come back: ${own.away}` };
   if (own.wrong.length > 0) return { verdict: slow && own.wrong.every(({ late }) => late) ? 'undecided' : 'failed', what: own.wrong.map(({ what }) => what).join('; ') };
   if (!own.leading) return { verdict: 'passed', what: `queried directly, each node has all values${own.missed === null ? '' : `, including ${own.missed}, which had missed some writes`}` };
@@ -170,16 +170,16 @@ function logChecks({ log }: ClusterFile, { logs, answers, ended, confirmedAt, ba
   if (back) return [];
   if (log === undefined) return [{ check: 'log', verdict: 'not-tested', what: 'the cluster file has no "log"' }];
   if (typeof logs === 'string') return [{ check: 'log', verdict: 'undecided', what: logs }];
-  // The logs of nodes that have ended show why.
-  // After a compaction no log has the cutover entry any more, and another run would not change that.
-  // Nor would it bring writes to a group to which no key of the clients belongs.
+  // The logs are checked after a node has exited too, since they may show why. Two undecided results become
+  // "not-tested", because a rerun would not change them: a cutover entry that was compacted away, and a group that owns
+  // none of the clients' keys.
   const found = judgeLogs(logs, new Map(), confirmedAt);
   const elsewhere = (one: Check): boolean => found.some(({ check, verdict }) => check === one.check && verdict === 'passed');
   const checks = found.map((one) => one.verdict === 'undecided' && (one.check === 'one-cutover' || elsewhere(one)) ? { ...one, verdict: 'not-tested' as const } : one);
   return answers.some(({ done }) => done) || ended.length > 0 ? checks : [{ check: 'log', verdict: 'undecided', what: 'the cutover was not confirmed' }];
 }
 
-function noPlaintext({ log_files: files }: ClusterFile, { searched, back }: Seen): Told {
+function noPlaintext({ log_files: files }: ClusterFile, { searched, back }: Seen): Outcome {
   if (back) return { verdict: 'not-tested', what: 'the nodes have the old configuration again' };
   if (files === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "log_files"' };
   if (searched === null) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
@@ -190,7 +190,7 @@ function noPlaintext({ log_files: files }: ClusterFile, { searched, back }: Seen
     : { verdict: 'passed', what: `none of ${after} values from after the cutover is in the log files; of ${before} earlier values, ${beforeFound} were found before the cutover, and ${left} remain` };
 }
 
-function allCatchUp({ applied }: ClusterFile, seen: Seen): Told {
+function allCatchUp({ applied }: ClusterFile, seen: Seen): Outcome {
   const { nodes, led, lags, brokenOff, clients } = seen;
   if (applied === undefined && led.of.length === nodes) {
     return (seen.own?.wrong.length ?? 0) === 0 ? { verdict: 'passed', what: 'each node has led, and a write succeeded while it led' }
@@ -198,5 +198,5 @@ function allCatchUp({ applied }: ClusterFile, seen: Seen): Told {
   }
   if (applied === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "applied", and not all nodes have led' };
   if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
-  return lags === null ? { verdict: 'passed', what: 'all nodes have applied the same entries' } : { verdict: heldUp(seen, led.from ?? 0, clients.now) ? 'undecided' : 'failed', what: lags };
+  return lags === null ? { verdict: 'passed', what: 'all nodes have applied the same entries' } : { verdict: wasOverloaded(seen, led.from ?? 0, clients.now) ? 'undecided' : 'failed', what: lags };
 }

@@ -1,4 +1,7 @@
-/** At the end each node leads once: followers pass reads on, so a damaged one shows only then. */
+/**
+ * The final phase of a rehearsal, in which each node leads once. Followers forward reads, so a node's damaged state may
+ * show only while it leads.
+ */
 import { setTimeout as after } from 'node:timers/promises';
 import { greatest } from '../../shared/faults/extremes.js';
 import type { Clients } from '../clients/clients.js';
@@ -10,17 +13,17 @@ import type { Store } from '../clients/store-calls.js';
 
 const [LEAD_MS, AGAIN_MS, SETTLE_MS] = [20_000, 300, 1_000];
 
-/** Which nodes have led, and answered all reads and a write; and why others have not. */
+/** The nodes that served all reads and a write as leader, and why the next one did not. */
 export interface Led {
   readonly of: readonly string[];
   readonly why: string | null;
-  /** The next one answered reads, and confirmed no write all the while: that is not for want of a processor. */
+  /** That node served reads but acknowledged no write, which machine load cannot explain. */
   readonly refuses?: boolean;
-  /** When the first one was to lead. */
+  /** The start of this phase. */
   readonly from?: number;
 }
 
-/** @param ask asks each node while it leads */
+/** Transfers leadership to each node in turn. @param ask a further check of each node while it leads */
 export async function leadInTurn(cluster: Cluster, store: Store, clients: Clients, old: OldKeys, ended: () => boolean, ask: (member: Member) => Promise<void> = () => Promise.resolve()): Promise<Led> {
   const { lead, leader } = cluster.file;
   if (lead === undefined || leader === undefined) return { of: [], why: null };
@@ -48,7 +51,7 @@ async function leadOnce({ id }: Member, store: Store, clients: Clients, ended: (
     why = `: ${said}`;
     await after(AGAIN_MS);
   }
-  // A new leader may refuse calls for a moment. Each attempt to write has a value of its own.
+  // A new leader may refuse calls for a moment, so retry. Each attempt writes a new value.
   const insist = async (call: () => Promise<boolean>): Promise<boolean> => {
     for (;;) {
       if (await call()) return true;
@@ -64,7 +67,7 @@ async function leadOnce({ id }: Member, store: Store, clients: Clients, ended: (
   return { why: `under ${id} as the leader no write was acknowledged${refuses ? ', though reads were answered' : ''}`, refuses };
 }
 
-/** Reads all keys after the clients have stopped writing. It reads each key as often as there are nodes, since clients ask one node after the other. */
+/** Reads all keys after the writes have stopped, once per node, since clients rotate through the nodes. */
 export async function readInTheEnd({ members }: Cluster, clients: Clients, old: OldKeys): Promise<void> {
   await after(SETTLE_MS);
   clients.settle();
@@ -72,7 +75,10 @@ export async function readInTheEnd({ members }: Cluster, clients: Clients, old: 
   if (old.answers.length === 0) await old.read(null);
 }
 
-/** A node that does not apply what the others had applied before; null: there is none, or the cluster file does not say how to ask. */
+/**
+ * Describes a node that does not catch up with the highest applied index. Null if all do, or without "applied" in the
+ * file.
+ */
 export async function lagging(cluster: Cluster): Promise<string | null> {
   const { applied } = cluster.file;
   if (applied === undefined) return null;

@@ -6,10 +6,10 @@ const WHOLE = 'expected a whole number';
 
 export const u64 = z.union([z.int(WHOLE).nonnegative(WHOLE), z.string().regex(/^\d{1,20}$/, WHOLE)], WHOLE).transform(BigInt);
 
-/** In any case: programs differ in it. */
+/** A case-insensitive keyword. */
 export const word = z.string().transform((text) => text.trim().toLowerCase());
 
-/** Hex as programs print it: in capitals, with 0x in front, or in groups. Other text, such as base64, stays as it is. */
+/** Normalises hex with capitals, `0x` or separators. Other text, such as base64, is unchanged. */
 const nonce = z.string().transform((text) => /^(0x)?[\da-f\s:-]+$/i.test(text) ? text.toLowerCase().replace(/^0x|[\s:-]/g, '') : text);
 
 /** The Raft group of an entry or a sidecar. A store with one group leaves it out. */
@@ -18,10 +18,10 @@ export const groupName = z.union([z.string(), z.number()]).nullish().transform((
 /** Programs write null, an empty string or 0 for a term that they do not know. Raft's terms begin at 1. */
 const term = z.preprocess((given) => given === null || given === '' || given === 0 || given === '0' ? undefined : given, u64.optional());
 
-/** An entry. Other members are allowed, and not looked at. */
+/** Unknown fields are ignored. */
 export const logEntry = inAnySpelling({
   index: u64,
-  /** Tells an entry that was never committed from one that was. */
+  /** Needed to tell committed entries from overwritten ones. */
   term: term.optional(),
   form: word.pipe(z.enum(['plain', 'sealed', 'cutover'])),
   /** `begin of term` and `conf-change` are entries of Raft itself: they are never encrypted. */

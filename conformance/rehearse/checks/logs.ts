@@ -1,7 +1,7 @@
 /**
- * Judges exported logs: one cutover, plaintext before it, encrypted entries after it, and no nonce twice. `cutcheck log --json` prints them in this form.
+ * Checks exported logs: one cutover entry, plaintext before it, encrypted entries after it, and no reused nonce.
  *
- * With several Raft groups each is judged by itself: their indexes are unrelated, and each has its own keys (repair/groups).
+ * Each Raft group is checked separately, since it has its own indexes and keys (repair/groups).
  */
 import { join } from 'node:path';
 import { InputError } from '../../../spec/common/errors.js';
@@ -14,16 +14,16 @@ import { tellingLine } from '../cluster/log-lines.js';
 import { judgeNonces } from './nonces.js';
 import { inGroup, logEntry, type Entry, type Logs } from './log-entry.js';
 
-/** An index of each group, by its name. */
+/** An index for each group, by the group's name. */
 export type Indexes = ReadonlyMap<string, bigint>;
 
-const OF_RAFT = ['begin of term', 'conf-change'];
+const RAFT_KINDS = ['begin of term', 'conf-change'];
 
 /**
- * A check that comes to the same in several groups is one.
+ * Checks the logs of all groups.
  *
- * @param known the cutover indexes from elsewhere, for logs that no longer have that entry
- * @param confirmedAt entries above these indexes were written when the cutover was done; null: the indexes are not known
+ * @param known the cutover indexes from other sources, for logs that have compacted that entry
+ * @param confirmedAt the last indexes when the cutover was confirmed, or null if they are unknown
  */
 export function judgeLogs(exported: Logs, known: Indexes = new Map(), confirmedAt: Indexes | null = null): readonly Check[] {
   return joined([...byGroup(exported)].sort(([one], [other]) => one < other ? -1 : 1).map(([group, logs]) => ({
@@ -31,7 +31,7 @@ export function judgeLogs(exported: Logs, known: Indexes = new Map(), confirmedA
   })));
 }
 
-/** The logs of each group; the name of an only group without one is empty. */
+/** Splits the logs by group. A store without group names has the single group ''. */
 function byGroup(exported: Logs): ReadonlyMap<string, Logs> {
   const groups = new Map<string, Map<string, Entry[]>>();
   for (const [node, entries] of exported) {
@@ -45,10 +45,10 @@ function byGroup(exported: Logs): ReadonlyMap<string, Logs> {
   return groups.size === 0 ? new Map([['', exported]]) : groups;
 }
 
-/** So many groups are named with what was seen there; the others are counted. */
+/** The number of groups that a merged result lists. It only counts the others. */
 const NAMED = 3;
 
-/** The checks of all groups: each once for each verdict, with what it saw in which group. */
+/** Merges the results of all groups into one result per check and verdict. */
 export function joined(each: readonly { readonly group: string; readonly checks: readonly Check[] }[]): readonly Check[] {
   if (each.length === 1 && each[0]?.group === '') return each[0].checks;
   const found = new Map<string, { readonly check: string; readonly verdict: Check['verdict']; readonly seen: string[] }>();
@@ -65,36 +65,36 @@ export function joined(each: readonly { readonly group: string; readonly checks:
   }));
 }
 
-/** An entry, and who has it. */
-interface Held { readonly node: string; readonly entry: Entry }
+/** An entry, and the node whose log has it. */
+interface Located { readonly node: string; readonly entry: Entry }
 
-/** The first entry that is so, log by log. */
-function held(logs: Logs, isSo: (entry: Entry) => boolean): Held | null {
+/** Finds the first matching entry, searching log by log. */
+function findEntry(logs: Logs, matches: (entry: Entry) => boolean): Located | null {
   for (const [node, entries] of logs) {
-    const entry = entries.find(isSo);
+    const entry = entries.find(matches);
     if (entry !== undefined) return { node, entry };
   }
   return null;
 }
 
-const cutoverIn = (logs: Logs): bigint | undefined => held(logs, ({ form }) => form === 'cutover')?.entry.index;
+const cutoverIn = (logs: Logs): bigint | undefined => findEntry(logs, ({ form }) => form === 'cutover')?.entry.index;
 
-/** Where the logs have the cutover of each group. */
+/** Returns the index of each group's committed cutover entry. */
 export const cutoversIn = (exported: Logs): Indexes => new Map([...byGroup(exported)].flatMap(([group, logs]) => {
   const index = cutoverIn(committed(logs));
   return index === undefined ? [] : [[group, index]];
 }));
 
-const countOf = (logs: Logs, isSo: (entry: Entry) => boolean): number => [...logs.values()].reduce((sum, entries) => entries.reduce((all, entry) => isSo(entry) ? all + 1 : all, sum), 0);
-const isOfClients = ({ kind }: Entry): boolean => !OF_RAFT.includes(kind ?? '');
+const countOf = (logs: Logs, matches: (entry: Entry) => boolean): number => [...logs.values()].reduce((sum, entries) => entries.reduce((all, entry) => matches(entry) ? all + 1 : all, sum), 0);
+const isOfClients = ({ kind }: Entry): boolean => !RAFT_KINDS.includes(kind ?? '');
 
 function judgeGroup(exported: Logs, known: bigint | null, confirmedAt: bigint | null): readonly Check[] {
   const logs = committed(exported);
   const cutover = cutoverIn(logs) ?? known;
   const checks: Check[] = [{ check: 'one-cutover', ...oneCutover(logs, cutover) }];
   if (cutover !== null) {
-    const early = held(logs, ({ form, index }) => form === 'sealed' && index < cutover);
-    const late = held(logs, (entry) => entry.form === 'plain' && entry.index > cutover && isOfClients(entry));
+    const early = findEntry(logs, ({ form, index }) => form === 'sealed' && index < cutover);
+    const late = findEntry(logs, (entry) => entry.form === 'plain' && entry.index > cutover && isOfClients(entry));
     const after = countOf(logs, ({ form, index }) => form === 'sealed' && index > cutover);
     checks.push(
       { check: 'plaintext-before', ...early === null ? passed(`no entry before index ${cutover} is encrypted`) : failed(`${early.node} has an encrypted entry at ${early.entry.index}, before the cutover at ${cutover}`) },
@@ -104,7 +104,7 @@ function judgeGroup(exported: Logs, known: bigint | null, confirmedAt: bigint | 
   }
   if (cutover === null && confirmedAt !== null) {
     const isLater = (entry: Entry): boolean => entry.index > confirmedAt && isOfClients(entry);
-    const [later, late] = [countOf(logs, isLater), held(logs, (entry) => isLater(entry) && entry.form === 'plain')];
+    const [later, late] = [countOf(logs, isLater), findEntry(logs, (entry) => isLater(entry) && entry.form === 'plain')];
     checks.push({ check: 'encrypted-after', ...late !== null ? failed(`${late.node} has a plaintext entry at ${late.entry.index}, and the cutover was confirmed when the logs ended at ${confirmedAt}`)
       : later === 0 ? { verdict: 'undecided', what: 'no log has a client entry from after the cutover was confirmed' } : passed(`all ${later} client entries from after the cutover was confirmed are encrypted`) });
   }
@@ -112,7 +112,7 @@ function judgeGroup(exported: Logs, known: bigint | null, confirmedAt: bigint | 
   return [...checks, { check: 'no-nonce-twice', ...judgeNonces(exported) }];
 }
 
-/** Has each node print its log. A text says why one did not. */
+/** Runs the "log" command for each node. Returns an error text if one fails. */
 export async function exportLogs(cluster: Cluster): Promise<Logs | string> {
   const printed = await Promise.all((cluster.file.log === undefined ? [] : cluster.members).map(async (member) => {
     const [path, name] = [join(cluster.home, `log-of-${member.id}`), `the log of ${member.id}`];
@@ -128,18 +128,18 @@ export async function exportLogs(cluster: Cluster): Promise<Logs | string> {
   return printed.find((one) => typeof one === 'string') ?? new Map(printed.filter((one) => typeof one !== 'string'));
 }
 
-/** The highest index of each group in any of them; null: there is none. */
+/** Returns the highest index of each group in any log, or null if there is no entry. */
 export function lastIndexes(logs: Logs | string): Indexes | null {
   const last = new Map<string, bigint>();
   if (typeof logs !== 'string') for (const { index, group = '' } of [...logs.values()].flat()) if (index > (last.get(group) ?? -1n)) last.set(group, index);
   return last.size === 0 ? null : last;
 }
 
-type Told = Omit<Check, 'check'>;
-const passed = (what: string): Told => ({ verdict: 'passed', what });
-const failed = (what: string): Told => ({ verdict: 'failed', what });
+type Outcome = Omit<Check, 'check'>;
+const passed = (what: string): Outcome => ({ verdict: 'passed', what });
+const failed = (what: string): Outcome => ({ verdict: 'failed', what });
 
-function oneCutover(logs: Logs, cutover: bigint | null): Told {
+function oneCutover(logs: Logs, cutover: bigint | null): Outcome {
   if (cutover === null) return { verdict: 'undecided', what: 'no log has a cutover entry' };
   for (const [node, entries] of logs) {
     const own = new Set(entries.filter(({ form }) => form === 'cutover').map(({ index }) => index));

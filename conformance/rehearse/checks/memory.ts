@@ -1,7 +1,7 @@
-/** How much of exported files this process can hold. */
+/** The memory that is available for exported files. */
 import { getHeapStatistics } from 'node:v8';
 
-/** The bytes that Node may use for data that stays. The limit that V8 reports includes its young generation. */
+/** Returns the heap size for long-lived data. V8's own limit is higher, since it includes the young generation. */
 export function heapBytes(): number {
   const options = `${process.env['NODE_OPTIONS'] ?? ''} ${process.execArgv.join(' ')}`;
   const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];

@@ -1,8 +1,8 @@
-/** Looks for a nonce that two entries have under one key. The same entry has the same nonce on all nodes. */
+/** Checks that no two entries use the same nonce under one key. Copies of an entry on several nodes count once. */
 import type { Check } from './check.js';
 import type { Entry, Logs } from './log-entry.js';
 
-type Told = Omit<Check, 'check'>;
+type Outcome = Omit<Check, 'check'>;
 
 /** Terms are compared only where both logs give one. */
 const isSame = (one: Entry, other: Entry): boolean =>
@@ -12,7 +12,7 @@ const isSame = (one: Entry, other: Entry): boolean =>
 const nonceOf = ({ nonce, form }: Entry): string | null =>
   nonce == null || nonce === '' || (form !== 'sealed' && /^(0+|A+=*)$/.test(nonce)) ? null : nonce;
 
-export function judgeNonces(logs: Logs): Told {
+export function judgeNonces(logs: Logs): Outcome {
   /** By key and nonce. Entries that name no key are taken to have the same one. */
   const byKey = new Map<string, Map<string, Entry>>();
   const unnamed = new Map<string, Entry>();

@@ -1,4 +1,4 @@
-/** What a round has observed. The checks judge nothing else. */
+/** The observations of one rehearsal, which are the only input of its checks. */
 import type { Clients } from '../clients/clients.js';
 import type { Ended } from '../cluster/cluster.js';
 import type { Led } from './leaders.js';
@@ -11,48 +11,50 @@ import type { Halt } from '../faults/restarts.js';
 import type { Answered } from '../faults/take-steps.js';
 import type { Gap } from '../report/timeline.js';
 
-/** All that the judges look at. */
+/** Times are milliseconds since the clients started. */
 export interface Seen {
   readonly clients: Clients;
   readonly nodes: number;
   readonly ended: readonly Ended[];
   readonly answers: readonly Answered[];
-  /** A node did not come back from a restart; null: all did. */
+  /** The restart from which a node did not come back, or null. */
   readonly halt: Halt | null;
-  /** So long all calls of the clients had failed when the run was broken off, and what they were answered; null: some succeeded. */
+  /**
+   * How long all client calls had been failing when the run was aborted, and the last error. Null if calls succeeded.
+   */
   readonly lockedOut: { readonly ms: number; readonly said: string } | null;
-  /** Why the run ended before its end; null: it did not. */
+  /** Why the run was aborted, or null. */
   readonly brokenOff: string | null;
   readonly gap: Gap | null;
-  /** When the last fault was over, and the first confirmed write came to its end after it; null: none did. */
+  /** The end of the last fault, and of the first acknowledged write after it, if any. */
   readonly lastFault: number;
   readonly recovered: number | null;
   readonly led: Led;
-  /** What each node answers by itself; null: the run did not ask. */
+  /** The results of querying each node directly; null if that was skipped. */
   readonly own: OwnAnswers | null;
-  /** A node that does not catch up; null: all have, or the run did not ask. */
+  /** Describes a node that does not catch up; null if all did, or that was not checked. */
   readonly lags: string | null;
   readonly searched: Searched | null;
   readonly old: OldKeys;
-  /** Nodes that do not work as they should in the end; null: the run did not ask them. */
+  /** The nodes for which "took_effect" has the wrong result; null if it was not run. */
   readonly unchanged: readonly string[] | null;
-  /** The nodes have the old configuration again. */
+  /** The change was rolled back. */
   readonly back: boolean;
   /** Which round each node runs in the end, in words. */
   readonly configurations: string;
   /** A fault was injected. */
   readonly faulted: boolean;
-  /** Nodes that were left out on purpose. */
+  /** The nodes that the restarts left out on purpose. */
   readonly leftOut: readonly string[];
-  /** Entries above these indexes were written after the cutover was confirmed; null: the indexes are not known. */
+  /** The last log indexes when the cutover was confirmed; null if they are unknown. */
   readonly confirmedAt: Indexes | null;
-  /** Why faults had no effect, and nodes that elected no leader. */
+  /** Why faults had no effect, and the faults after which no new leader was elected. */
   readonly missed: readonly string[];
   readonly unled: readonly string[];
-  /** What the nodes have printed of their logs, or why they have not. */
+  /** The exported logs, or why the export failed. */
   readonly logs: Logs | string;
-  /** Why no link between the nodes can be cut; null: it can, or no step needs it. */
+  /** Why partitions cannot be injected; null if they can, or no step needs one. */
   readonly links: string | null;
-  /** At most so many milliseconds of a time were lost to the machine. */
+  /** An upper bound on the milliseconds of an interval that were lost to machine load. */
   readonly lost: (from: number, until: number) => number;
 }

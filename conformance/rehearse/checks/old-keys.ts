@@ -1,14 +1,17 @@
-/** Keys that are written before the cutover, and never again. In the end each node that leads has to answer for them: a cutover may convert old files, and lose some. */
+/**
+ * Keys that are written once, before the cutover. In the end every leader must return their values: a cutover may
+ * convert old files, and lose data in doing so.
+ */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Draws } from '../../shared/faults/draws.js';
 import { newValue } from '../clients/clients.js';
 import type { Store } from '../clients/store-calls.js';
 
 const [MOST, WRITE_MS, AT_ONCE] = [5_000, 3_000, 8];
-/** A wrong or missing answer is asked for again, for so long: a node that leads since a moment ago may refuse calls. */
+/** The timeout and interval for retrying a wrong or missing answer, since a new leader may refuse calls at first. */
 const [READ_MS, AGAIN_MS] = [20_000, 300];
 
-/** A key with another answer than its value. */
+/** A key for which the store did not return the written value. */
 export interface Lost { readonly key: string; /** Undefined: no answer at all. */ readonly got: string | null | undefined }
 
 /** The answers for all old keys under one leader. */
@@ -25,9 +28,9 @@ export class OldKeys {
     [this.#store, this.#draws] = [store, draws];
   }
 
-  /** As many as can be written in a few seconds. One without a confirmation does not count. */
+  /** Writes keys for a few seconds. Only acknowledged writes count. */
   async write(): Promise<void> {
-    // Client programs start with their first call.
+    // Client programs start on their first call, which must not use up that time.
     await Promise.all(Array.from({ length: AT_ONCE }, () => this.#one()));
     const deadline = performance.now() + WRITE_MS;
     await Promise.all(Array.from({ length: AT_ONCE }, async () => { while (this.#begun < MOST && performance.now() < deadline) await this.#one(); }));
@@ -39,7 +42,7 @@ export class OldKeys {
     else await after(AGAIN_MS);
   }
 
-  /** So many more, while a node is away. @returns false: the store did not confirm them in time */
+  /** Writes `count` more keys. @returns false if the store did not acknowledge them in time */
   async more(count: number): Promise<boolean> {
     const goal = this.values.size + count;
     const deadline = performance.now() + READ_MS;
@@ -47,13 +50,13 @@ export class OldKeys {
     return this.values.size >= goal;
   }
 
-  /** Reads all of them. @param leader who leads now */
+  /** Reads all keys, and records the result. @param leader the current leader */
   async read(leader: string | null): Promise<void> {
     this.answers.push({ leader, ...await readAll(this.#store, this.values) });
   }
 }
 
-/** Asks for all keys. A wrong or missing answer is asked for again, for a while. */
+/** Reads all keys, and retries wrong or missing answers for a while. */
 export async function readAll(store: Pick<Store, 'read'>, values: ReadonlyMap<string, string | null>): Promise<Omit<Answers, 'leader'>> {
   const deadline = performance.now() + READ_MS;
   const [left, lost] = [[...values], [] as Lost[]];
@@ -62,11 +65,11 @@ export async function readAll(store: Pick<Store, 'read'>, values: ReadonlyMap<st
     for (let next = left.pop(); next !== undefined; next = left.pop()) {
       const [key, value] = next;
       let got = await store.read(key);
-      // A follower may leave reads to the leader. That is no reason to wait.
+      // A follower may refuse reads, so try the other nodes at once.
       if (got === undefined && lost.length < AT_ONCE) got = await store.read(key, true);
       if (got === value) continue;
       const first = got;
-      // The first few tell whether it is worth while to wait for the others.
+      // Once several keys are lost despite retries, retry the rest only once.
       for (let tries = lost.length < AT_ONCE ? 10 : 1; got !== value && tries > 0 && performance.now() < deadline; tries -= 1) {
         await after(AGAIN_MS);
         got = await store.read(key, got === undefined);

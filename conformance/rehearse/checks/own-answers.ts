@@ -1,6 +1,6 @@
 /**
- * Each node answers for itself. Clients ask the nodes in turn, and many go on to the next one when a node refuses: so the others may hide a node that does not apply
- * what it gets. A client that knows only that node shows it, also after the node was away while others wrote.
+ * Queries each node directly. Many clients fail over when a node refuses, so healthy nodes can hide one that no longer
+ * applies its log. A client that knows only that node exposes it, also after the node has missed writes.
  */
 import { Draws } from '../../shared/faults/draws.js';
 import { count } from '../../../spec/common/text.js';
@@ -10,31 +10,35 @@ import { withProgress } from '../cluster/waits.js';
 import { readAll, type Lost, type OldKeys } from './old-keys.js';
 import { storeOf } from '../clients/store.js';
 
-/** So many keys show whether nodes answer for themselves at all; so many are written while one is away. */
+/** The number of keys that probe whether followers serve reads, and of keys that are written while a node is down. */
 const [SAMPLE, MISSED] = [5, 20];
 const REFUSES_MS = 20_000;
-/** With fewer nodes the others cannot confirm a write alone. */
+/** The smallest cluster that keeps a quorum without one node. */
 const MAJORITY = 3;
-/** What a healthy follower says where only the leader answers. */
+/** The errors of a healthy follower in a store where only the leader answers. */
 const REDIRECTS = /^status 30[1278]\b|^MOVED |not (the |a )?leader/i;
 
 export interface OwnAnswers {
-  /** What nodes refused or had wrong, asked alone. */
+  /** The nodes' refusals and wrong values. */
   readonly wrong: readonly { readonly what: string; /** It may only have been late. */ readonly late: boolean }[];
-  /** Each was asked while it led: the others leave answers to their leader, as some stores do. */
+  /** Each node was queried while it led, since this store's followers serve no reads. */
   readonly leading: boolean;
-  /** The node that has missed writes, if one has; and why it did not come back. */
+  /** The node that was made to miss writes, if any, and why it did not come back. */
   readonly missed: string | null;
   readonly away: string | null;
 }
 
-/** What is wrong with the answers of one node; null: nothing. @param final a refusal that waiting would not change */
-async function askAlone(cluster: Cluster, member: Member, values: ReadonlyMap<string, string | null>, final?: RegExp): Promise<OwnAnswers['wrong'][number] | null> {
+/**
+ * Reads keys from one node only.
+ * @param final matches a refusal that is not retried
+ * @returns the problem, or null
+ */
+async function queryDirectly(cluster: Cluster, member: Member, values: ReadonlyMap<string, string | null>, final?: RegExp): Promise<OwnAnswers['wrong'][number] | null> {
   let said = 'nothing';
   const store = storeOf(cluster, (last) => { said = last; }, member);
   const read = async (): Promise<readonly Lost[]> => {
     let { lost } = await readAll(store, values);
-    // A store may refuse for a while, after an election for instance. Only what it goes on to refuse counts.
+    // A store may refuse for a while, for example after an election. Only persistent refusals count.
     for (const deadline = performance.now() + REFUSES_MS; lost.length > 0 && performance.now() < deadline;) {
       if (final?.test(said) === true) break;
       ({ lost } = await readAll(store, new Map(lost.map(({ key }) => [key, values.get(key) ?? null]))));
@@ -53,40 +57,40 @@ async function askAlone(cluster: Cluster, member: Member, values: ReadonlyMap<st
   }
 }
 
-/** Does each node answer for itself before the change? Where only the leader does, the others are right to refuse. */
+/** Does every node serve reads before the change? If only the leader does, followers may refuse afterwards too. */
 export async function answerAlone(cluster: Cluster, old: OldKeys): Promise<boolean> {
   const sample = new Map([...old.values].slice(0, SAMPLE));
-  const all = await Promise.all(cluster.members.map((member) => askAlone(cluster, member, sample, REDIRECTS)));
+  const all = await Promise.all(cluster.members.map((member) => queryDirectly(cluster, member, sample, REDIRECTS)));
   return sample.size > 0 && all.every((wrong) => wrong === null);
 }
 
-/** Asks each node while it leads. The leader may change meanwhile: then nothing is known. */
+/** Returns a check of each node while it leads. A failure is discarded if the leader has changed meanwhile. */
 export const askLeaders = (cluster: Cluster, old: OldKeys, leads: () => Promise<string | null>): { readonly ask: (member: Member) => Promise<void>; readonly found: OwnAnswers } => {
   const wrong: OwnAnswers['wrong'][number][] = [];
   const ask = async (member: Member): Promise<void> => {
-    const said = await askAlone(cluster, member, old.values);
+    const said = await queryDirectly(cluster, member, old.values);
     if (said !== null && await leads() === member.id) wrong.push(said);
   };
   return { ask, found: { wrong, leading: true, missed: null, away: null } };
 };
 
-/** Asks each node for all keys, after one node has missed some writes. The clients have stopped writing by then. */
+/** Makes one node miss some writes, and then reads all keys from each node. The clients must have stopped writing. */
 export async function ownAnswers(cluster: Cluster, clients: Clients, old: OldKeys, seed: number, happened: (what: string) => void): Promise<OwnAnswers> {
   const { file, members } = cluster;
-  // Without a new leader it takes less time.
+  // Kill a follower, which saves an election.
   const away = members.length < MAJORITY ? null : new Draws(seed, 'who is away').pick(members.filter((member) => member !== cluster.leader));
   if (away !== null) {
     happened(`${away.id} is killed, and misses some writes`);
     await cluster.kill(away);
     const more = (): Promise<boolean> => withProgress(cluster.tell, () => `writing ${MISSED} more keys`, old.more(MISSED));
     const written = await more();
-    // Without these entries in their logs the others have to send a snapshot.
+    // Compact the other logs, so that the node needs a snapshot.
     const { compact } = file;
     if (compact !== undefined && written) await Promise.all(members.filter((member) => member !== away).map((member) => cluster.run(compact, member)));
     const late = await cluster.ready(away) ?? await cluster.healthy();
     if (late !== null) return { wrong: [], leading: false, missed: away.id, away: late.why };
     happened(`${away.id} is back${written ? '' : '; the others acknowledged no write without it'}`);
-    // A node may have taken a snapshot, and not apply what comes after it.
+    // Write again, since a node may install a snapshot and then stop applying.
     await more();
   }
   const last = new Map(clients.calls.flatMap(({ key, does, value, start }) => does === 'read' && start >= clients.settled ? [[key, value] as const] : []));
@@ -94,7 +98,7 @@ export async function ownAnswers(cluster: Cluster, clients: Clients, old: OldKey
   const values = new Map([...[...old.values].filter(([key]) => !lost.has(key)), ...last]);
   const wrong: OwnAnswers['wrong'][number][] = [];
   for (const member of members) {
-    const said = await askAlone(cluster, member, values);
+    const said = await queryDirectly(cluster, member, values);
     if (said !== null) wrong.push(said);
   }
   return { wrong, leading: false, missed: away?.id ?? null, away: null };

@@ -1,4 +1,6 @@
-/** Looks for values of the clients in the files of the log: after the cutover none that is written then may be there. */
+/**
+ * Searches the log files for the clients' values. No value that was written after the cutover may appear in plaintext.
+ */
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { VALUE_LENGTH, type Clients } from '../clients/clients.js';
@@ -9,16 +11,16 @@ import type { OldKeys } from './old-keys.js';
 interface Leak { readonly file: string; readonly values: number }
 
 export interface Searched {
-  /** Values from before the cutover: how many were searched for, found before it was requested, and are still there in the end. */
+  /** The values from before the cutover: their number, and how many were found before it and at the end. */
   readonly before: number;
   readonly beforeFound: number;
   readonly left: number;
-  /** Values from after it, and the files that have some. */
+  /** The number of values from after the cutover, and the files that contain any. */
   readonly after: number;
   readonly leaks: readonly Leak[];
 }
 
-/** A search before the cutover, which shows that the files hold readable values, and one at the end. */
+/** Searches twice: before the cutover, as a positive control that values are readable at all, and at the end. */
 export class Search {
   readonly #cluster: Cluster;
   readonly #clients: Clients;
@@ -36,7 +38,7 @@ export class Search {
     return search;
   }
 
-  /** @param confirmed from this moment on the cutover was done */
+  /** @param confirmed the time at which the cutover was confirmed */
   async end(confirmed: number): Promise<Searched> {
     const later = new Set(this.#clients.calls.flatMap(({ does, start, value }) => does === 'write' && start > confirmed ? [value ?? ''] : []));
     const [{ values }, { files }] = [await found(this.#cluster, this.#before), await found(this.#cluster, later)];
@@ -44,10 +46,10 @@ export class Search {
   }
 }
 
-/** So much is read at a time: the links between the nodes go on meanwhile. */
+/** Files are read in chunks, so that the proxies in this process keep running. */
 const CHUNK = 1024 * 1024;
 
-/** The values that are in the files, and how many each file has. */
+/** Returns the wanted values that occur in the files, and their count per file. */
 async function found(cluster: Cluster, wanted: ReadonlySet<string>): Promise<{ readonly values: ReadonlySet<string>; readonly files: readonly Leak[] }> {
   const [values, files]: [Set<string>, Leak[]] = [new Set(), []];
   for (const member of cluster.members) {
@@ -62,7 +64,7 @@ async function found(cluster: Cluster, wanted: ReadonlySet<string>): Promise<{ r
   return { values, files };
 }
 
-/** Stores delete files while they run. */
+/** Walks a directory tree, and tolerates files that the store deletes meanwhile. */
 async function* filesAt(path: string): AsyncGenerator<string> {
   const found = await stat(path).catch(() => null);
   if (found?.isDirectory() === true) for (const name of await readdir(path).catch(() => [])) yield* filesAt(join(path, name));
@@ -80,7 +82,7 @@ async function valuesIn(path: string, wanted: ReadonlySet<string>): Promise<Read
       if (bytesRead === 0) return found;
       search(bytes.subarray(0, kept + bytesRead), wanted, found);
       position += bytesRead;
-      // A value may lie across the end.
+      // Keep the tail, since a value may span two chunks.
       const rest = Math.min(VALUE_LENGTH - 1, kept + bytesRead);
       bytes.copyWithin(0, kept + bytesRead - rest, kept + bytesRead);
       kept = rest;
@@ -92,7 +94,9 @@ async function valuesIn(path: string, wanted: ReadonlySet<string>): Promise<Read
 
 const isLetter = (byte = 0): boolean => (byte >= 0x61 && byte <= 0x7a) || (byte >= 0x30 && byte <= 0x39);
 
-/** A value is a row of so many letters and digits: where every so manieth byte is none, there is no value. */
+/**
+ * A value consists of `VALUE_LENGTH` letters and digits, so testing every `VALUE_LENGTH`th byte finds all candidates.
+ */
 function search(bytes: Buffer, wanted: ReadonlySet<string>, found: Set<string>): void {
   for (let at = VALUE_LENGTH - 1; at < bytes.length;) {
     if (!isLetter(bytes[at])) {

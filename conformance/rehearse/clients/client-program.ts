@@ -1,13 +1,13 @@
-/** A client program of the user: it takes calls as lines of JSON, many at a time, and prints an answer for each. */
+/** Drives the user's client program, which takes concurrent calls as JSON Lines, and prints an answer for each. */
 import type { Cluster } from '../cluster/cluster.js';
 import type { Running } from '../cluster/processes.js';
 
-/** The program answers by these members. Anything else in the line is not looked at. */
-export interface Answer { readonly id?: unknown; readonly ok?: unknown; readonly value?: unknown; readonly error?: unknown; /** The command in the file has to do it. */ readonly unsupported?: unknown }
+/** A line of the program's output. Other fields are ignored. */
+export interface Answer { readonly id?: unknown; readonly ok?: unknown; readonly value?: unknown; readonly error?: unknown; /** Fall back to the command in the cluster file. */ readonly unsupported?: unknown }
 
 const PROGRAM = 'the client program';
 
-/** It is started with the first call, and again when it has ended. */
+/** The process starts on the first call, and restarts if it has exited. */
 export class ClientProgram {
   readonly #cluster: Cluster;
   readonly #command: string;
@@ -16,7 +16,7 @@ export class ClientProgram {
   #running: Running | null = null;
   #asked = 0;
 
-  /** @param more placeholders of its own, each time that it starts */
+  /** @param more returns further placeholders for the command, at each start */
   constructor(cluster: Cluster, command: string, more: () => Readonly<Record<string, string>>) {
     [this.#cluster, this.#command, this.#more] = [cluster, command, more];
   }
@@ -25,7 +25,7 @@ export class ClientProgram {
     return this.#running;
   }
 
-  /** Null: no answer. */
+  /** Sends a call. Resolves to null if no answer comes within `ms`. */
   ask(call: object, ms: number): Promise<Answer | null> {
     const running = this.#running?.exit === null ? this.#running : this.#start();
     const id = this.#asked += 1;
@@ -37,7 +37,7 @@ export class ClientProgram {
       };
       const timer = setTimeout(() => tell(null), ms);
       this.#waiting.set(id, tell);
-      // Some readers of lines, that of Node 24 among them, end one at these characters too.
+      // Some line readers, such as Node 24's, also split at these two characters.
       running.child.stdin?.write(`${JSON.stringify({ id, ...call }).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`);
     });
   }
@@ -49,7 +49,7 @@ export class ClientProgram {
       if (tell === undefined) return;
       if (answer?.unsupported !== true) this.#cluster.crashes.worked(PROGRAM);
       tell(answer);
-    } catch { /* It prints something else as well. */ }
+    } catch { /* Lines that are not JSON are ignored. */ }
   }
 
   #start(): Running {

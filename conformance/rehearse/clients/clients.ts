@@ -1,31 +1,31 @@
-/** The clients of a rehearsal: they write and read all the time, and keep what they were answered. */
+/** The workload of a rehearsal: clients that write and read continuously, and record the history. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Draws } from '../../shared/faults/draws.js';
 import type { ClientCall } from '../../shared/faults/history.js';
 import type { Store } from './store-calls.js';
 
 const PAUSE_MS = 50;
-/** A call that takes longer goes on, and its client makes the next one; more than so many do not wait at a time. */
+/** After `LONG_MS` a client leaves its call pending and makes the next, up to `MOST_WAITING` pending calls in all. */
 const [LONG_MS, MOST_WAITING] = [500, 32];
-/** So often an old value is read again. */
-const DOUBTS = 10;
+/** The maximum number of times that a key is read again after a stale value. */
+const MAX_REREADS = 10;
 const CLIENTS = 4;
 const KEYS = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'];
 const LETTERS = [...'abcdefghijklmnopqrstuvwxyz0123456789'];
 export const VALUE_LENGTH = 24;
 
-/** A value that no other write has. */
+/** Generates a unique value. */
 export const newValue = (draws: Draws): string => Array.from({ length: VALUE_LENGTH }, () => draws.pick(LETTERS)).join('');
 
-/** A call that was not answered with success. */
+/** A call that failed or timed out. */
 export interface FailedCall { readonly does: ClientCall['does']; readonly start: number; readonly end: number }
 
 export class Clients {
   readonly calls: ClientCall[] = [];
-  /** By their ends. */
+  /** In the order of their ends. */
   readonly failed: FailedCall[] = [];
   readonly keys = KEYS;
-  /** The clients write nothing after this moment. */
+  /** The time from which the clients write nothing. */
   settled = Infinity;
   readonly #store: Pick<Store, 'write' | 'read'>;
   readonly #draws: Draws;
@@ -33,8 +33,8 @@ export class Clients {
   #works: Promise<unknown> = Promise.resolve();
   readonly #calls = new Set<Promise<boolean>>();
   #stops = false;
-  /** Keys that a client reads again, because it got an old value. The clients do not write them meanwhile. */
-  readonly #doubted = new Set<string>();
+  /** The keys that are being read again after a stale value. No client writes them meanwhile. */
+  readonly #rereading = new Set<string>();
 
   constructor(store: Pick<Store, 'write' | 'read'>, draws: Draws) {
     this.#store = store;
@@ -51,7 +51,7 @@ export class Clients {
     this.#works = Promise.all(Array.from({ length: CLIENTS }, async () => {
       for (; !this.#stops; await after(PAUSE_MS)) {
         const key = this.#draws.pick(KEYS);
-        const call = this.#draws.percent(60) && !this.#doubted.has(key) ? this.write(key) : this.#readTwice(key);
+        const call = this.#draws.percent(60) && !this.#rereading.has(key) ? this.write(key) : this.#readTwice(key);
         this.#calls.add(call);
         void call.finally(() => this.#calls.delete(call));
         await Promise.race([call, after(LONG_MS)]);
@@ -70,7 +70,7 @@ export class Clients {
     this.settled = this.now;
   }
 
-  /** Writes a value that no other write has. It is never repeated. */
+  /** Writes a new unique value. A failed write is never retried, so that the history stays checkable. */
   async write(key: string): Promise<boolean> {
     const value = newValue(this.#draws);
     const start = this.now;
@@ -80,7 +80,7 @@ export class Clients {
     return done;
   }
 
-  /** @param anyNode asks the nodes until one answers */
+  /** @param anyNode fail over until a node answers */
   async read(key: string, anyNode = false): Promise<boolean> {
     return await this.#read(key, anyNode) !== null;
   }
@@ -97,27 +97,30 @@ export class Clients {
     return call;
   }
 
-  /** A client that gets an old value reads the key again, and no client writes it meanwhile. So the calls show whether the newer value is still there. */
+  /**
+   * Reads a key. After a stale value it reads again while writes to the key pause, to tell a stale read from a lost
+   * write.
+   */
   async #readTwice(key: string): Promise<boolean> {
     const first = await this.#read(key);
-    if (first === null || this.#doubted.has(key) || !this.#isOld(first, first.start)) return first !== null;
-    this.#doubted.add(key);
-    for (let [again, last]: [number, ClientCall | null] = [0, first]; again < DOUBTS && (last === null || this.#isOld(last, first.start)); again += 1) {
+    if (first === null || this.#rereading.has(key) || !this.#isOld(first, first.start)) return first !== null;
+    this.#rereading.add(key);
+    for (let [again, last]: [number, ClientCall | null] = [0, first]; again < MAX_REREADS && (last === null || this.#isOld(last, first.start)); again += 1) {
       await after(PAUSE_MS);
       last = await this.#read(key);
     }
-    this.#doubted.delete(key);
+    this.#rereading.delete(key);
     return true;
   }
 
-  /** Was a newer value confirmed before this moment? */
+  /** Was the value overwritten by a write that was acknowledged before `moment`? */
   #isOld({ key, value }: ClientCall, moment: number): boolean {
     const writes = this.calls.filter((call) => call.does === 'write' && call.key === key && call.end !== null);
     const written = value === null ? -Infinity : writes.find((write) => write.value === value)?.end ?? Infinity;
     return writes.some(({ start, end }) => start >= written && (end ?? Infinity) <= moment);
   }
 
-  /** Confirmed calls that began after a moment. */
+  /** Returns the successful calls that began at or after `moment`. */
   since(moment: number, does: ClientCall['does']): readonly ClientCall[] {
     return this.calls.filter((call) => call.does === does && call.end !== null && call.start >= moment);
   }

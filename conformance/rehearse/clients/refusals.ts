@@ -1,14 +1,14 @@
-/** What a store has answered to calls that failed: often that names the cause. */
+/** Counts the errors of failed client calls, which often name the cause of a failure. */
 
 export interface Refusal { readonly what: string; readonly times: number }
 
-/** Answers that differ in their numbers alone are one. So many different ones are kept. */
+/** The maximum number of distinct errors. Errors that differ only in their numbers count as one. */
 const MOST = 1_000;
 
 export class Refusals {
   readonly #counts = new Map<string, { readonly what: string; times: number }>();
 
-  /** What was answered to the last one. */
+  /** The latest error. */
   last = 'nothing';
 
   add(what: string): void {
@@ -19,7 +19,7 @@ export class Refusals {
     else if (this.#counts.size < MOST) this.#counts.set(kind, { what: what.slice(0, 300), times: 1 });
   }
 
-  /** The most frequent ones. */
+  /** Returns the most frequent errors. */
   most(count: number): readonly Refusal[] {
     return [...this.#counts.values()].sort((left, right) => right.times - left.times).slice(0, count);
   }

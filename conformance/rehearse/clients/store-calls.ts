@@ -3,27 +3,27 @@ import type { Member } from '../cluster/cluster.js';
 
 export interface Told { readonly done: boolean; readonly said: string }
 
-/** Requests the cutover. @param leaves it is killed so many milliseconds later; 0: it waits for the answer */
+/** Requests the cutover. @param leaves kill the client after this many milliseconds; with 0 it waits for the answer */
 export type LoneClient = (leaves: number) => Promise<Told>;
 
-/** Asks some nodes who leads, as often as it is told to. */
+/** A client that asks a fixed set of nodes who the leader is. */
 export interface Witness { readonly ask: () => Promise<string | null>; readonly end: () => void }
 
 export interface Store {
-  /** False: the value may be stored or not. */
+  /** Resolves to false if the outcome is unknown. */
   write(key: string, value: string): Promise<boolean>;
-  /** Undefined: no answer. @param anyNode asks the nodes until one answers, and not only the one whose turn it is */
+  /** Resolves to undefined without an answer. @param anyNode fail over until a node answers */
   read(key: string, anyNode?: boolean): Promise<string | null | undefined>;
   cutover(): Promise<Told>;
-  /** A client of its own for one request, which it makes when it is told to. @param at the only node that it knows */
+  /** Starts a separate client for one later cutover request. @param at the only node that it knows */
   loneClient(at: Member | null): Promise<LoneClient>;
-  /** The id of the node that leads; null: the store did not name one. */
+  /** Returns the leader's id, or null if the store names none. */
   leader(): Promise<string | null>;
-  /** The same, from these nodes alone. */
+  /** Returns a client that asks only these nodes for the leader. */
   witness(members: readonly Member[]): Witness;
   encryptStorage(): Promise<Told>;
-  /** Hands the leadership over. */
+  /** Transfers leadership. */
   lead(id: string): Promise<Told>;
-  /** Ends its programs. */
+  /** Kills the client programs. */
   end(): void;
 }

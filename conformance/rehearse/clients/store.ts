@@ -1,4 +1,7 @@
-/** How a rehearsal reaches the store: by a shell command for each call, by HTTP or the Redis protocol, or by one program that takes calls as lines of JSON. */
+/**
+ * Implements `Store` from the cluster file: with a shell command per call, HTTP, the Redis protocol, or a client
+ * program.
+ */
 import { setTimeout as after } from 'node:timers/promises';
 import { shellQuote } from '../../../spec/common/text.js';
 import { ClientProgram, type Answer } from './client-program.js';
@@ -11,16 +14,19 @@ import { failover } from './failover.js';
 import { urlClient } from './url-client.js';
 import type { Store, Told } from './store-calls.js';
 
-/** A call without an answer by then has none. */
+/** The timeouts of reads and writes, and of the operator's calls. */
 const ANSWER_MS = { value: 15_000, operator: 30_000 };
 
-/** @param refused told what the store has said to a write or a read that has failed @param at the only node that writes and reads know; null: all, in turn */
+/**
+ * @param refused receives the error of each failed read or write
+ * @param at the only node for reads and writes; with null they rotate through all nodes
+ */
 export function storeOf(cluster: Cluster, refused: (said: string) => void = () => {}, at: Member | null = null): Store {
   const { file } = cluster;
   const byUrl = urlClient(cluster, refused, at);
   const reached = (nth: number): Values => at === null ? cluster.beginningWith(nth) : cluster.only([at]);
   const { client } = file;
-  // One for each node, which that program hears of first: so clients ask all nodes.
+  // One program per node, each with a different first address, so that calls reach all nodes.
   const programs = client === undefined || byUrl !== null ? [] : Array.from({ length: at !== null ? 1 : Math.max(cluster.members.length, 1) }, (_, nth) => new ClientProgram(cluster, client, () => reached(nth)));
   let turn = 0;
   const cutoverMs = (file.cutover_seconds ?? ANSWER_MS.operator / 1000) * 1000;
@@ -28,7 +34,7 @@ export function storeOf(cluster: Cluster, refused: (said: string) => void = () =
     const { code, stdout, output, late } = await cluster.run(text, undefined, more, ms);
     return { done: code === 0, said: late ? 'no answer in time' : `exit code ${code}: ${tellingLine(output)}`, stdout, output };
   };
-  /** Null: the program does not take such calls, and the entry of the file has to do it. */
+  /** Calls the client program. Null means that the command in the cluster file has to make this call. */
   const program = async (name: Call, call: object, ms: number, nth = 0): Promise<Answer | null> => {
     if (programs.length === 0 || file.client_for?.includes(name) === false) return null;
     const answer = await programs[nth % programs.length]?.ask(call, ms) ?? { ok: false, error: 'no answer' };
@@ -58,7 +64,7 @@ export function storeOf(cluster: Cluster, refused: (said: string) => void = () =
     loneClient: async (at) => {
       const only = at === null ? {} : cluster.only([at]);
       const own = client === undefined || byUrl !== null || file.client_for?.includes('cutover') === false ? null : new ClientProgram(cluster, client, () => only);
-      // It has to run before it can ask.
+      // Start the process now, so that the later request is not delayed.
       await own?.ask({ leader: true }, ANSWER_MS.value);
       return async (leaves) => {
         const ms = patient(cutoverMs);

@@ -1,11 +1,13 @@
 /**
- * Clients for stores that speak a common protocol, by the URL in "client":
+ * Built-in clients, chosen by the URL in "client":
  *
- * - `http://{address}/keys/{key}`: PUT sends the value as the body, and a status of 2xx other than 202 means stored. GET returns the value, or 404 where there is none.
+ * - `http://{address}/keys/{key}`: PUT sends the value as the body, and any 2xx status but 202 acknowledges it. GET
+ *   returns the value, or 404.
  * - `redis://{address}`: SET and GET, without a login.
  *
- * A write goes to the node that has answered last. One that fails is not repeated, and the next write goes to the next node. Reads go to all nodes in turn; one
- * that gives no answer is passed over for a while. The client does not follow a redirection: it may lead to another machine.
+ * A write goes to the node that last accepted one. A failed write is not retried, and the next goes to the next node.
+ * Reads rotate through all nodes, and skip an unresponsive one for a while. Redirects are not followed, since they may
+ * lead to another machine.
  */
 import { connect } from 'node:net';
 import type { Cluster, Member } from '../cluster/cluster.js';
@@ -14,25 +16,29 @@ import { failover } from './failover.js';
 import type { Store } from './store-calls.js';
 
 const ANSWER_MS = 3_000;
-/** A node that has not answered a read is passed over so many times. */
-const PASSED_OVER = 20;
-/** So many characters of the body of an error are quoted. */
+/** The number of turns for which a node is skipped after a failed read. */
+const SKIPPED_TURNS = 20;
+/** The maximum length of a quoted error body. */
 const BODY = 200;
 
 type Values = Pick<Store, 'write' | 'read'>;
 
-/** How to reach one value. Both throw when there was no answer, or one that says no. */
+/** Both methods throw on a timeout or a refusal. */
 interface Protocol {
   put(url: string, key: string, value: string): Promise<unknown>;
   get(url: string, key: string): Promise<string | null>;
 }
 
-/** Null: "client" is no URL. @param refused told why a call has failed @param only the node that it knows; null: all */
+/**
+ * Returns null if "client" is not a URL.
+ * @param refused receives the error of each failed call
+ * @param only the only node to call; null for all
+ */
 export function urlClient(cluster: Cluster, refused: (said: string) => void, only: Member | null = null): Values | null {
   const { client = '' } = cluster.file;
   const protocol = client.startsWith('http://') ? http : client.startsWith('redis://') ? redis : null;
   if (protocol === null) return null;
-  /** Undefined: it has failed. */
+  /** Resolves to undefined if the call fails. */
   const ask = async <T>(at: number, key: string, call: (url: string) => Promise<T>): Promise<T | undefined> => {
     try {
       return await call(cluster.fill(client, only ?? cluster.members[at % cluster.members.length], { key: encodeURIComponent(key) }));
@@ -42,13 +48,13 @@ export function urlClient(cluster: Cluster, refused: (said: string) => void, onl
     }
   };
   let [writes, reads] = [0, 0];
-  const passed = new Map<number, number>();
+  const skips = new Map<number, number>();
   const firstAnswer = failover();
   return {
     write: async (key, value) => {
       const at = writes;
       const stored = await ask(at, key, async (url) => { await protocol.put(url, key, value); return true; }) ?? false;
-      // Other calls may have found out already.
+      // A concurrent call may already have moved on to the next node.
       if (!stored && writes === at) writes += 1;
       return stored;
     },
@@ -58,7 +64,7 @@ export function urlClient(cluster: Cluster, refused: (said: string) => void, onl
       }
       const at = nextReader();
       const value = await ask(at, key, (url) => protocol.get(url, key));
-      if (value === undefined) passed.set(at, PASSED_OVER);
+      if (value === undefined) skips.set(at, SKIPPED_TURNS);
       return value;
     },
   };
@@ -67,15 +73,15 @@ export function urlClient(cluster: Cluster, refused: (said: string) => void, onl
     if (only !== null) return 0;
     for (const _ of cluster.members) {
       reads = (reads + 1) % cluster.members.length;
-      const left = passed.get(reads) ?? 0;
+      const left = skips.get(reads) ?? 0;
       if (left === 0) break;
-      passed.set(reads, left - 1);
+      skips.set(reads, left - 1);
     }
     return reads;
   }
 }
 
-/** What fetch says of a failed connection is in its cause. */
+/** `fetch` puts the reason for a failed connection into `cause`. */
 const whyOf = (error: unknown): string => error instanceof Error ? (error.cause instanceof Error ? error.cause : error).message : String(error);
 
 const http: Protocol = {
@@ -87,7 +93,7 @@ async function httpCall(url: string, init: RequestInit): Promise<string | null> 
   const answer = await fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.timeout(patient(ANSWER_MS)) });
   const text = await answer.text();
   if (answer.status === 404 && init.method === undefined) return null;
-  // 202 says that the work is not done yet.
+  // 202 Accepted does not acknowledge the write.
   if (answer.ok && answer.status !== 202) return text.trimEnd();
   const body = text.trim().slice(0, BODY).replace(/\s+/g, ' ');
   throw new Error(`status ${answer.status}${body === '' ? '' : `: ${body}`}`);
@@ -101,7 +107,7 @@ const redis: Protocol = {
   get: (url, key) => redisCall(url, ['GET', key]),
 };
 
-/** One command on a connection of its own. Libraries for this protocol send a command again after they have connected anew, which a history must not have. */
+/** Sends one command on a new connection. Redis libraries resend after a reconnect, which would falsify the history. */
 function redisCall(url: string, words: readonly string[]): Promise<string | null> {
   const { hostname, port } = new URL(url);
   return new Promise((resolve, reject) => {
@@ -121,7 +127,7 @@ function redisCall(url: string, words: readonly string[]): Promise<string | null
   });
 }
 
-/** A simple or a bulk string; null: there is no value; undefined: more has to come. */
+/** Parses a simple or bulk string. Null is a missing value, and undefined an incomplete reply. */
 function redisReply(bytes: Buffer): string | null | undefined | Error {
   const end = bytes.indexOf('\r\n');
   if (end < 0) return undefined;

@@ -1,25 +1,25 @@
-/** Who is at the other end of a connection on this machine, from what Linux tells of its processes. */
+/** Finds the process at the other end of a local TCP connection, from Linux's `/proc`. */
 import type { Socket } from 'node:net';
 import { linkAt, numbersIn, processes, textAt } from './proc.js';
 
-/** The table of connections may lack a row while others come and go. */
+/** The number of attempts, since `/proc/net/tcp` can skip a row while other connections change. */
 const LOOKS = 5;
 
 /**
- * The process that made a connection, as one of those that are known by their ids, or as one that they have started.
+ * Returns the name of the known process that opened a connection, itself or through a descendant.
  *
- * @param socket the end that was accepted
- * @returns null: it is none of them, or the system does not tell
+ * @param socket the accepted end of the connection
+ * @returns null if the caller is not known, or `/proc` does not show it
  */
 export function callerOf<Name>({ localPort = 0, remotePort = 0 }: Socket, known: ReadonlyMap<number, Name>): Name | null {
   let inode: string | null = null;
   for (let looks = 0; inode === null && looks < LOOKS; looks += 1) inode = inodeOf(remotePort, localPort);
   if (inode === null) return null;
   const holds = (pid: number): boolean => numbersIn(`/proc/${pid}/fd`).some((fd) => linkAt(`/proc/${pid}/fd/${fd}`) === `socket:[${inode}]`);
-  // Mostly it is one of them: to read all processes takes long.
+  // Try the known processes first, since scanning all is slow.
   for (const [pid, name] of known) if (holds(pid)) return name;
   const all = processes();
-  /** A process counts for the one that is known above it, or that leads its group. */
+  /** A process belongs to its nearest known ancestor, or to the leader of its process group. */
   const nameOf = (pid: number): Name | null => {
     const { parent = 0, group = 0 } = all.get(pid) ?? {};
     return known.get(pid) ?? known.get(group) ?? (parent > 1 ? nameOf(parent) : null);
@@ -31,7 +31,7 @@ export function callerOf<Name>({ localPort = 0, remotePort = 0 }: Socket, known:
   return null;
 }
 
-/** Connections that known processes have made to the ports of others. @param listening who listens on each port */
+/** Lists the connections from one known process to the port of another. @param listening the owner of each port */
 export function connectionsBetween<Name>(known: ReadonlyMap<number, Name>, listening: ReadonlyMap<number, Name>): readonly (readonly [from: Name, to: Name])[] {
   const sockets = new Map<string, Name>(rows().flatMap(({ remote, inode, established }) => {
     const to = established ? listening.get(remote) : undefined;
@@ -47,12 +47,12 @@ export function connectionsBetween<Name>(known: ReadonlyMap<number, Name>, liste
   });
 }
 
-/** The socket on `from` that is connected with `to`. */
+/** Returns the inode of the socket that connects the local port `from` to the port `to`. */
 const inodeOf = (from: number, to: number): string | null => rows().find(({ local, remote }) => local === from && remote === to)?.inode ?? null;
 
 const ESTABLISHED = '01';
 
-/** All connections of the machine. Programs of IPv6 have theirs in a table of its own. */
+/** Reads all TCP connections of the machine, over IPv4 and IPv6. */
 function rows(): readonly { readonly local: number; readonly remote: number; readonly inode: string; readonly established: boolean }[] {
   const port = (hex = ''): number => Number.parseInt(hex.split(':')[1] ?? '', 16);
   return ['/proc/net/tcp', '/proc/net/tcp6'].flatMap((table) => textAt(table).split('\n').flatMap((line) => {

@@ -1,4 +1,4 @@
-/** The nodes of a cluster file, as processes that are started, killed and frozen. */
+/** Runs the nodes of a cluster file as processes, and starts, kills and freezes them. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { greatest } from '../../shared/faults/extremes.js';
@@ -14,52 +14,52 @@ import { Printed } from './printed.js';
 import type { Processes, Result, Running } from './processes.js';
 import { waitFor, type Unanswered } from './waits.js';
 
-/** A node has so long to become ready, and a command to end. */
+/** The timeouts for a node to become ready, and for a command. */
 const [READY_MS, COMMAND_MS] = [90_000, 30_000];
 
 export interface Member {
   readonly id: string;
   readonly dir: string;
-  /** The first is the one of {port} and {address}. */
+  /** The first port is that of {port} and {address}. */
   readonly ports: readonly number[];
   running: Running | null;
   frozen: boolean;
-  /** The round whose configuration it has: its command of "restart" starts it from now on. 0: that of "start". */
+  /** The round of "restart" whose command starts this node; 0 for the command "start". */
   round: number;
 }
 
-/** A node has ended, and the rehearsal did not end it. */
+/** An unexpected exit of a node. `foreign` means a SIGKILL from outside the rehearsal. */
 export interface Ended { readonly id: string; readonly why: string; readonly foreign: boolean }
 
 export class Cluster {
   readonly members: Member[] = [];
   readonly links: Links;
-  /** The last node that was named as the leader; null: not known. */
+  /** The last known leader. */
   leader: Member | null = null;
   readonly file: ClusterFile;
   readonly home: string;
-  /** What the nodes have said so far. */
+  /** The output of the nodes. */
   readonly printed: Printed;
-  /** Of the client program and the commands. */
+  /** The crashes of the client program and of commands. */
   readonly crashes = new Crashes((sentence) => this.tell(this.named(sentence)));
-  /** Of the nodes that have ended by themselves. */
+  /** The last output of each node that exited unexpectedly. */
   readonly lastLines: LastLines[] = [];
   /** Set once a node could not be started because its port was in use. The run then says nothing of the store. */
   portConflict: NotDriven | null = null;
   readonly #ports = new Ports();
   /** The processes that have printed "ready_text". */
   readonly #saidReady = new WeakSet<Running>();
-  /** Called for each node that ends by itself. */
+  /** Called for each node that exits unexpectedly. */
   onEnded: (ended: Ended) => void = () => {};
-  /** Told what the cluster waits for. */
+  /** Receives progress messages. */
   tell: (sentence: string) => void;
-  /** How much of the last milliseconds the machine took from the nodes; null: that is not measured. */
+  /** Returns how much of the last `ms` was lost to machine load; null while load is not measured. */
   lostOfLast: ((ms: number) => number) | null = null;
-  /** What "ready_command" has answered last, for each node. */
+  /** The last error of "ready_command" for each node. */
   readonly #notReady = new WeakMap<Member, string>();
   readonly #processes: Processes;
   readonly #placeholders: Placeholders<Member>;
-  /** What the nodes print is kept there; null: nowhere. */
+  /** The directory for the nodes' output, or null. */
   readonly #kept: string | null;
 
   private constructor(file: ClusterFile, home: string, processes: Processes, kept: string | null, tell: (sentence: string) => void) {
@@ -69,7 +69,11 @@ export class Cluster {
     this.#placeholders = new Placeholders({ file, home, members: this.members, relayOf: (id, nth) => this.links.portOf(id, nth) });
   }
 
-  /** @param kept the nodes' output is kept there; null: nowhere @throws NotDriven with the command that has failed, and what it has printed */
+  /**
+   * Starts all nodes.
+   * @param kept the directory for the nodes' output, or null
+   * @throws NotDriven with the failed command and its output
+   */
   static async start(file: ClusterFile, home: string, processes: Processes, kept: string | null, tell: (sentence: string) => void = () => {}): Promise<Cluster> {
     const cluster = new Cluster(file, home, processes, kept, tell);
     try {
@@ -106,19 +110,23 @@ export class Cluster {
     return this;
   }
 
-  /** With the last lines of all that has crashed. If a node has exited, that is the cause, whatever was waited for. */
+  /** Builds the error for a cluster that cannot run. An exited node takes precedence over `why` as the cause. */
   notDriven(why: string): NotDriven {
     return this.portConflict ?? new NotDriven(this.exited() ?? why, [...this.lastLines, ...this.crashes.lastLines]);
   }
 
-  /** The first of these nodes that has ended by itself, in words; null if none has. */
+  /** Describes the first of these nodes that exited unexpectedly, or returns null. */
   exited(members: readonly Member[] = this.members): string | null {
     const { id, running } = members.find((one) => one.running?.exit != null && !one.running.told) ?? {};
     if (running?.exit == null) return null;
     return `${id} exited with ${running.exit.signal ?? running.exit.code}: ${this.named(running.lastWords.cause)}`;
   }
 
-  /** Waits until all nodes are there and have caught up, as far as the file says how to ask. @param broken why that cannot be any more @returns null: they are */
+  /**
+   * Waits until the command "healthy" succeeds, if the file has one.
+   * @param broken returns a reason to stop waiting
+   * @returns null on success
+   */
   async healthy(broken?: () => string | null): Promise<Unanswered | null> {
     const { healthy } = this.file;
     return healthy === undefined ? null : await this.#repeat('healthy', healthy, patient(READY_MS), undefined, broken);
@@ -141,10 +149,10 @@ export class Cluster {
     });
   }
 
-  /** A node has had its time, without the part that the machine took. */
+  /** Has the ready timeout passed, not counting the time lost to machine load? */
   readonly #overdue = (waitedMs: number): boolean => this.lostOfLast !== null && waitedMs - this.lostOfLast(waitedMs) > READY_MS;
 
-  /** Starts a node. False: it is not ready in time, or has ended. */
+  /** Starts a node. Returns false if it exits, or is not ready in time. */
   async startNode(member: Member, command?: string, isReady?: (member: Member) => Promise<boolean>): Promise<boolean> {
     return await this.ready(member, { ...command !== undefined && { command }, ...isReady && { isReady } }) === null;
   }
@@ -160,7 +168,7 @@ export class Cluster {
       return { why, broken: true };
     }
     const { ready_text: readyText = '' } = this.file;
-    // The text is looked for as output arrives: much more may follow before anybody asks.
+    // Search the output as it arrives, since only its end is kept.
     let tail = '';
     this.printed.nodeIs(id, 'down');
     const running = this.#processes.start(this.fill(command, member), this.#kept === null ? null : join(this.#kept, `${id}.log`), (text) => {
@@ -206,7 +214,7 @@ export class Cluster {
     });
   }
 
-  /** All nodes that have ended by themselves so far were reported. */
+  /** Waits until `onEnded` has been called for every node that has exited so far. */
   async endsReported(): Promise<void> {
     await Promise.all(this.members.flatMap(({ running }) => running === null || (running.child.exitCode ?? running.child.signalCode) === null ? [] : running.ended));
   }
@@ -215,12 +223,12 @@ export class Cluster {
     return this.members.find((member) => member.id === id) ?? null;
   }
 
-  /** Starts one more node, and adds it to the cluster. @returns why it did not come in, or null */
+  /** Starts a new node, and adds it to the cluster. `said` is the error if that fails. */
   async join(): Promise<{ readonly id: string; readonly said: string | null }> {
     const member = await this.#member(await this.#ports.reserve(portsOf(this.file)));
     const { id } = member;
     const { join: command = '', join_ready: canBeAdded } = this.file;
-    // If it is started again, then as the others are.
+    // A later restart must use the same configuration as the other nodes.
     member.round = greatest(this.members.map(({ round }) => round));
     try {
       const late = await this.ready(member, { command, ...canBeAdded !== undefined && { isReady: async () => (await this.run(canBeAdded, member)).code === 0 } });
@@ -241,7 +249,7 @@ export class Cluster {
     member.running = null;
   }
 
-  /** Ends a node as an operator does. */
+  /** Stops a node with SIGTERM, and with SIGKILL after a timeout. */
   async stop({ id, running }: Member): Promise<void> {
     if (running === null) return;
     this.printed.nodeIs(id, 'stopping');
@@ -290,12 +298,12 @@ export class Cluster {
     return this.#placeholders.fill(command, member, more);
   }
 
-  /** The line of an output that names a cause. */
+  /** Picks the line of some output that best explains a failure. */
   reason(output: string): string {
     return this.named(tellingLine(output));
   }
 
-  /** A text that names nodes, where it had their addresses. */
+  /** Replaces the addresses of nodes in a text with their ids. */
   named(text: string): string {
     return text.replace(/(?:(?:localhost|ip6-localhost)?(?<!\/)\/)?(?:127\.0\.0\.1|localhost|\[::1\]|\[::ffff:127\.0\.0\.1\])["']?[:,]\s?(\d{2,5})\b/g, (all, port: string) =>
       this.members.find(({ id, ports }) => ports.some((own, nth) => own === Number(port) || this.links.portOf(id, nth) === Number(port)))?.id ?? all);

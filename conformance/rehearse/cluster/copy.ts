@@ -1,7 +1,9 @@
 /** Copies the directory of a node. */
 import { cpSync, lstatSync } from 'node:fs';
 
-/** Without sockets and pipes: they hold no data, Node refuses to copy them, and a process makes its own when it starts. */
+/**
+ * Skips sockets and pipes: they hold no data, Node refuses to copy them, and a process recreates them when it starts.
+ */
 export const copyDirectory = (from: string, to: string): void => cpSync(from, to, {
   recursive: true, preserveTimestamps: true, verbatimSymlinks: true,
   filter: (path) => {

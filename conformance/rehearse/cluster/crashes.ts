@@ -3,9 +3,9 @@ import type { Exit } from '../../shared/processes.js';
 import { kindOf, lastWordsOf, type LastLines } from './log-lines.js';
 import type { Result } from './processes.js';
 
-/** The cluster could not be run: nothing can be said of it. */
+/** The cluster could not be run, so there is no verdict on the store. */
 export class NotDriven extends Error {
-  /** Of the processes that have exited. */
+  /** The last output of the processes that have exited. */
   readonly lastLines: readonly LastLines[];
 
   constructor(message: string, lastLines: readonly LastLines[] = []) {
@@ -14,18 +14,20 @@ export class NotDriven extends Error {
   }
 }
 
-/** A program that has never worked gets so long: it may need a file or a port that a node has yet to create. */
+/**
+ * How long a program that has never worked may keep crashing: it may need a file or port that a node has yet to create.
+ */
 const GRACE_MS = 3_000;
 /** The crashes of one program that are announced. One that crashes on every call would flood the terminal. */
 const ANNOUNCED = 3;
 
 /** The shell's codes for "cannot execute" and "not found", and for SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV. */
 const CRASH_CODES = [126, 127, 132, 134, 135, 136, 139];
-/** What interpreters say of a program that is broken, whatever the store does. */
+/** The errors with which interpreters report a broken program. */
 const BROKEN = new RegExp('^(ModuleNotFound|Import|Name|Indentation|Reference)Error\\b|Cannot find (module|package) '
   + '|^\\S*sh: .*(Syntax error|cannot open \\S+\\.sh)|can\'t open file|Could not find or load main class', 'm');
 
-/** Other failures of a command are how it reports what the store has answered. */
+/** Tells a crash from an ordinary non-zero exit, with which a command reports an error of the store. */
 export const hasCrashed = ({ code, stderr, late }: Result): boolean =>
   code !== 0 && !late && (code === null || CRASH_CODES.includes(code) || BROKEN.test(stderr));
 

@@ -1,20 +1,22 @@
-/** The links between the nodes: a relay in front of each, with a way of its own for each of the others. Clients pass as if it were not there. */
+/**
+ * Injects network faults between nodes. Each node sits behind a relay, which has a separate `Way` for each calling
+ * node. Connections of clients pass unaffected.
+ */
 import { Relay, Way } from '../../../src/server/relay.js';
 import { callerOf, connectionsBetween } from './callers.js';
 
-/** One node, as its links know it. */
 export interface Linked { readonly id: string; readonly ports: readonly number[] }
 
 export class Links {
-  /** One for each port of a node. */
+  /** By node, one relay for each of its ports. */
   readonly #relays = new Map<string, readonly Relay[]>();
-  /** By caller and node. */
+  /** The links, keyed by caller and callee. */
   readonly #ways = new Map<string, Way>();
   readonly #processes: () => ReadonlyMap<number, string>;
-  /** The ports on which the nodes listen themselves. */
+  /** The nodes by their real ports, behind the relays. */
   readonly #direct = new Map<number, string>();
 
-  /** @param processes the nodes by the ids of their processes, as they run now */
+  /** @param processes returns the running nodes by pid */
   constructor(processes: () => ReadonlyMap<number, string>) {
     this.#processes = processes;
   }
@@ -32,13 +34,16 @@ export class Links {
     })));
   }
 
-  /** Nodes that reach each other around the relays, in words: a store may tell its nodes other addresses than those that they were given. @param ids one of both is among these */
+  /**
+   * Describes the connections that bypass the relays, as when a store advertises its real address.
+   * @param ids only connections from or to these nodes count
+   */
   around(ids: readonly string[]): readonly string[] {
     const found = connectionsBetween(this.#processes(), this.#direct).filter(([from, to]) => ids.includes(from) || ids.includes(to));
     return [...new Set(found.map(([from, to]) => `${from} reaches ${to} directly`))].sort();
   }
 
-  /** Where the others reach a node. @param nth which of its ports */
+  /** Returns the port of a node's relay. @param nth which of the node's ports */
   portOf(id: string, nth = 0): number {
     return this.#relays.get(id)?.[nth]?.address.port ?? 0;
   }
@@ -48,7 +53,7 @@ export class Links {
     return this.#ways.size > 0;
   }
 
-  /** Changes the links of some nodes to all others, both ways, also those that are not used yet. */
+  /** Applies `change` to all links from and to these nodes, including links that are not in use yet. */
   each(ids: readonly string[], change: (way: Way) => void): void {
     for (const from of this.#relays.keys()) {
       for (const to of this.#relays.keys()) if (from !== to && (ids.includes(from) || ids.includes(to))) change(this.#way(from, to));

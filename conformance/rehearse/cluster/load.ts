@@ -1,18 +1,20 @@
-/** How much the machine held a run up: how late the proxies were, and how long the threads of the nodes waited for a processor. */
+/**
+ * Measures how much machine load delayed a run: the lag of the proxies, and the time that the nodes' threads waited for
+ * a CPU.
+ */
 import { availableParallelism } from 'node:os';
 import { numbersIn, processes, tellsProcessorWait, textAt } from './proc.js';
 
-/** The proxies run in this process: they are as late as its timers. */
 const PROCESSORS = availableParallelism();
 const [TIMER_MS, THREADS_MS, LATE_MS] = [50, 1_000, 5];
 
-interface Sample { readonly at: number; readonly late: number; /** Of all threads together, since the sample before. */ readonly waited: number; /** At most so much later came what the nodes did since then. */ readonly lost: number }
+interface Sample { readonly at: number; readonly late: number; /** The CPU wait of all threads since the last sample. */ readonly waited: number; /** An upper bound on the resulting delay. */ readonly lost: number }
 interface Times { readonly ran: number; readonly waited: number }
 
 export interface Slowness {
-  /** The latest moment of a proxy, in milliseconds. */
+  /** The maximum lag of the proxies. They run in this process, so it is the lag of its timers. */
   readonly proxies_late_ms: number;
-  /** All threads of the nodes together. */
+  /** The total time that the nodes' threads waited for a CPU. */
   readonly nodes_waited_ms: number;
 }
 
@@ -21,7 +23,7 @@ export class Load {
   readonly #groups: () => readonly number[];
   readonly #samples: Sample[] = [];
   readonly #timers: readonly NodeJS.Timeout[];
-  /** So long each thread has run and waited in its life. */
+  /** The cumulative run and wait times of each thread, at the last sample. */
   #threads: ReadonlyMap<string, Times>;
   #latest = 0;
   #looked: number;
@@ -48,19 +50,25 @@ export class Load {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** So many milliseconds of this time were lost to the machine. While nodes wait for a processor, the proxies do too: that is the same loss. */
+  /**
+   * Returns the milliseconds of an interval that were lost to load. Proxy lag and CPU waits overlap, so the larger
+   * counts.
+   */
   lost(from: number, until: number): number {
     const own = this.#samples.filter(({ at }) => at >= from && at <= until);
     return Math.min(until - from, Math.max(own.reduce((sum, { late }) => sum + late, 0), own.reduce((sum, { lost }) => sum + lost, 0)));
   }
 
-  /** Undefined where the system does not tell how long the nodes waited. */
+  /** Undefined if the system does not report CPU waits. */
   get total(): Slowness | undefined {
     if (!tellsProcessorWait()) return undefined;
     return { proxies_late_ms: Math.round(this.#latest), nodes_waited_ms: Math.round(this.#samples.reduce((sum, { waited }) => sum + waited, 0)) };
   }
 
-  /** Alone on the machine the threads that could run would have had all processors, or one each. What they had less is lost. Who waits for something else loses nothing. */
+  /**
+   * Takes a sample. On an idle machine, each runnable thread would have had a CPU, up to the number of CPUs. The
+   * shortfall counts as lost. A thread that is blocked loses nothing.
+   */
   #look(): void {
     const before = this.#threads;
     this.#threads = this.#times();

@@ -11,9 +11,9 @@ export interface Message {
   readonly level: Level | null;
 }
 
-/** A quoted line and a quoted message have so many characters, and a line is read up to so many. */
+/** The maximum lengths of a quoted line, of a quoted message, and of a line that is parsed. */
 const [LINE, MESSAGE, READ] = [400, 1_000, 20_000];
-/** So many of the last lines of a process are shown. */
+/** The number of final lines that are shown for a process. */
 const LAST = 5;
 
 const LEVELS: readonly (readonly [Level, RegExp])[] = [
@@ -31,7 +31,7 @@ const LEVEL_MARKS = new RegExp([
 /** An uncaught exception of Python, Node or Java, or a panic of Rust. */
 const UNCAUGHT = /^(?:[\w$.]*(?:Error|Exception)(?: \[\w+\])?(?::|$)|Exception in thread |thread '.*panicked at )/;
 const JAVA_EXCEPTION = /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error)\b/;
-/** Says where a program was, and not why. */
+/** Matches a stack frame, which says where a program failed but not why. */
 const FRAME = /^\s*(at |\^|throw |File "|\.\.\. \d+ (more|common))|throw new |^Node\.js v|^\t\S+\.go:\d+/;
 
 /** For lines without a level. The first words name a cause, and the others only say that something is wrong. */
@@ -118,7 +118,7 @@ export class Messages {
   }
 }
 
-/** Follows the output of one process, and keeps what tells why it failed, however much it prints afterwards. */
+/** Follows the output of one process, and keeps the messages that best explain a failure. */
 export class LastWords {
   /** The last message of each rank. */
   readonly #byRank = new Map<number, Message>();
@@ -168,5 +168,5 @@ export const tellingLine = (output: string): string => lastWordsOf(output).cause
 /** The last lines of a process that has exited. */
 export interface LastLines { readonly of: string; readonly lines: readonly string[] }
 
-/** Lines that differ in their numbers alone are of one kind. */
+/** Masks the numbers in a line, so that lines that differ only in these compare equal. */
 export const kindOf = (text: string): string => text.replace(/\b(0x)?[0-9a-f]{8,}\b|\d+/gi, '#');

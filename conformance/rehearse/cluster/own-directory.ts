@@ -1,4 +1,6 @@
-/** A directory and processes for one run. When the run ends, fails or is interrupted, the processes are ended and the directory is deleted. */
+/**
+ * Gives a run a temporary directory and its own processes, and cleans both up when it ends, fails or is interrupted.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,17 +9,17 @@ import { exitOn, onEndingSignal } from '../../shared/processes.js';
 import { copyDirectory } from './copy.js';
 import { Processes } from './processes.js';
 
-/** Processes that were killed are gone by then. */
+/** The time for killed processes to exit before their files are copied. */
 const GONE_MS = 200;
 
-interface Ways<T> {
-  /** Told before the command ends on a signal. */
+interface Hooks<T> {
+  /** Called before the command exits on a signal. */
   readonly onSignal: (signal: string) => void;
-  /** Where the directory is copied to before it goes; null: nowhere. */
+  /** Returns the path at which to keep a copy of the directory, or null. */
   readonly keepAt: (result: T) => string | null;
 }
 
-export async function inOwnDirectory<T>(work: (home: string, processes: Processes) => Promise<T>, { onSignal, keepAt }: Ways<T>): Promise<T> {
+export async function inOwnDirectory<T>(work: (home: string, processes: Processes) => Promise<T>, { onSignal, keepAt }: Hooks<T>): Promise<T> {
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-rehearsal-'));
   const processes = new Processes(home);
   const end = (): void => {

@@ -3,7 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { freePorts, isFree, releasePorts } from '../../../src/server/free-ports.js';
 import { patient } from './patience.js';
 
-/** The processes of a killed node get so long to close their sockets. */
+/** The time for the processes of a killed node to close their sockets. */
 const CLOSE_MS = 2_000;
 const LOOK_MS = 50;
 

@@ -1,4 +1,4 @@
-/** What the nodes print, and which of it sets a failure apart from normal operation. */
+/** Collects the nodes' output, and picks the messages that distinguish a failure from normal operation. */
 import { kindOf, Messages, NO_TROUBLE, rankOf, type Message } from './log-lines.js';
 
 /** The messages of one kind at one node. */
@@ -12,17 +12,19 @@ interface Line {
   times: number;
 }
 
-/** An error is the reason when a node has repeated it for so long, and not long ago. Most programs wait longer after each try. */
+/**
+ * An error counts as a cause if a node has repeated it for this long, recently, and this often. Most retries back off.
+ */
 const [REPEATED_MS, LATELY_MS, TIMES] = [30_000, 20_000, 3];
-/** So many kinds of lines are kept, and quoted. */
+/** The limits on stored kinds of lines, on quoted lines, and on quoted lines per node. */
 const [MOST, QUOTED, OF_A_NODE] = [5_000, 6, 3];
-/** What a node says of a peer that is down. */
+/** Matches a node's errors about a peer that is down. */
 const DISCONNECTED = new RegExp('connection (refused|reset|closed|broken)|ECONN(REFUSED|RESET)|broken pipe|\\bEOF'
   + '|lost .*connection|closed (network )?connection|socket closed|unreachable|became inactive', 'i');
 
-/** The lines of all nodes. What they have printed while all went well tells nothing later. */
+/** Messages that also occur in normal operation are never taken as evidence. */
 export class Printed {
-  /** Kinds that a node has printed before the change, and at any time when all went well. */
+  /** The kinds of lines that were printed before the change, and at any time while the cluster was healthy. */
   readonly #baseline = new Set<string>();
   readonly #usual = new Set<string>();
   /** By node and kind: the lines since the baseline, and those that only report a peer that is down. */
@@ -41,12 +43,12 @@ export class Printed {
     [this.#now, this.#wanted] = [now, wanted];
   }
 
-  /** So many lines of this node had the text. */
+  /** Returns the number of this node's lines that contained the wanted text. */
   found(id: string): number {
     return this.#found.get(id) ?? 0;
   }
 
-  /** Begins to count anew. */
+  /** Resets that count. */
   forget(id: string): void {
     this.#found.delete(id);
   }
@@ -79,12 +81,12 @@ export class Printed {
     this.#lines.clear();
   }
 
-  /** All nodes are well: such lines do not explain why a later restart fails. */
+  /** Marks the cluster as healthy: the kinds of lines so far cannot explain a later failure. */
   allIsWell(): void {
     for (const { kind } of this.#all()) this.#usual.add(kind);
   }
 
-  /** An error that this node has repeated since then for half a minute; null: there is none. */
+  /** Returns an error that this node has repeated for half a minute after `since`, or null. */
   repeated(node: string, since: number): string | null {
     const now = this.#now();
     const found = this.#troubles().filter(({ id, first, last, times }) => {
@@ -96,15 +98,17 @@ export class Printed {
   }
 
   /**
-   * The trouble that nodes have reported since all was well. What only the suspects printed comes first. The rest
-   * follows, since a peer often says why it rejects a node.
+   * Returns the errors and warnings that do not occur in normal operation. Those that only the suspects printed come
+   * first. The rest follow, since a peer often says why it rejects a node.
    */
   unusual(suspects: readonly string[] = []): readonly string[] {
     const lines = this.#troubles().sort(byWeight);
     return quotes([...new Set([...this.#exclusive(lines, suspects), ...lines])], OF_A_NODE);
   }
 
-  /** What these nodes have printed since the change began, and no other node has. Without nodes: the trouble of all. */
+  /**
+   * Returns the lines that only the suspects printed since the change began. Without suspects: all errors and warnings.
+   */
   onlyAt(suspects: readonly string[]): readonly string[] {
     const lines = this.#all().sort(byWeight);
     if (suspects.length === 0) return quotes(lines.filter(({ rank }) => rank < NO_TROUBLE), OF_A_NODE);

@@ -1,4 +1,4 @@
-/** The processes of a rehearsal: each with a group of its own, and none outlives the run. */
+/** The child processes of a rehearsal. Each has its own process group, and none outlives the run. */
 import type { ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -7,12 +7,12 @@ import { Child, withParent, type Exit } from '../../shared/processes.js';
 import { LastWords } from './log-lines.js';
 import { hasOnlyZombies } from './proc.js';
 
-/** So much of the end of what a process prints is kept. */
+/** The number of trailing characters of output that are kept. */
 const KEPT = 20_000;
 const [LAST_WORDS_MS, LOOK_MS, DAEMON_MS] = [1_000, 25, 500];
 const LOOPBACK = '127.0.0.1,localhost,::1';
 
-/** curl, Go and Python send calls to this machine through `http_proxy` too, unless they are told otherwise. */
+/** Adds the loopback to `no_proxy`: curl, Go and Python would otherwise send local calls through `http_proxy`. */
 function environment(): NodeJS.ProcessEnv {
   const { no_proxy: lower, NO_PROXY: upper } = process.env;
   const withLoopback = (hosts = ''): string => hosts === '*' ? hosts : hosts === '' ? LOOPBACK : `${hosts},${LOOPBACK}`;
@@ -20,17 +20,17 @@ function environment(): NodeJS.ProcessEnv {
 }
 
 interface Options {
-  /** All that it prints is added to this file. */
+  /** A file to which all output is appended. */
   readonly path?: string | null;
-  /** Told all that it prints. */
+  /** Receives all output. */
   readonly heard?: ((text: string) => void) | undefined;
-  /** It runs until it is ended, so the kernel has to end it if this process is killed. */
+  /** The command does not exit by itself, so the kernel must kill it if this process dies. */
   readonly longLived?: boolean;
-  /** What it has started in the background runs on after its exit. */
+  /** Its background processes may outlive it. */
   readonly daemons?: boolean;
 }
 
-/** A shell command that runs, with all that it has started. */
+/** A running shell command, with its process group. */
 export class Running {
   readonly #group: Child;
   readonly child: ChildProcess;
@@ -38,12 +38,12 @@ export class Running {
   readonly ended: Promise<Exit>;
   /** Its daemons have exited too. */
   readonly gone: Promise<void>;
-  /** The end of what it has printed, and of its stderr alone. */
+  /** The tail of all output, and of stderr alone. */
   output = '';
   stderr = '';
-  /** Only a long-lived process has them. */
+  /** Filled only for a long-lived process. */
   readonly lastWords = new LastWords();
-  /** The rehearsal has ended it. */
+  /** The rehearsal has sent it SIGTERM or SIGKILL, so its exit is expected. */
   told = false;
   exit: Exit | null = null;
   /** It has got SIGTERM, and no SIGKILL yet. */
@@ -69,8 +69,8 @@ export class Running {
       child.once('exit', (code, signal) => resolve({ code, signal }));
     }).then(async (exit) => {
       if (!daemons) await this.#endGroup();
-      // What it has said last may arrive after its end. A daemon may hold the pipes open for good: its output is still
-      // read, or it would get SIGPIPE, but nothing waits for it.
+      // Output may arrive after the exit, but a daemon may hold the pipes open forever. So wait briefly, and then keep
+      // reading in the background, or the daemon would get SIGPIPE.
       await within(LAST_WORDS_MS, closed);
       for (const stream of streams) if (stream instanceof Socket && !stream.destroyed) stream.unref();
       this.lastWords.end();
@@ -82,7 +82,7 @@ export class Running {
     });
   }
 
-  /** Sends a signal to it and to all that it has started. */
+  /** Sends a signal to the whole process group. */
   signal(signal: NodeJS.Signals): void {
     const ends = signal === 'SIGKILL' || signal === 'SIGTERM';
     if (ends && this.child.exitCode === null && this.child.signalCode === null) this.told = true;
@@ -90,7 +90,10 @@ export class Running {
     this.#group.signal(signal);
   }
 
-  /** Ends what the shell has left behind. Without `exec`, the shell dies of SIGTERM while the store still shuts down. */
+  /**
+   * Kills the rest of the process group. Without `exec`, SIGTERM kills the shell while the store still shuts down, so
+   * wait.
+   */
   async #endGroup(): Promise<void> {
     const lives = (): boolean => this.#group.signal(0) && !hasOnlyZombies(this.child.pid ?? 0);
     while (this.#shuttingDown && lives()) await after(LOOK_MS);
@@ -127,7 +130,7 @@ export class Processes {
     return this.#start(command, { path: printed, heard, longLived: true });
   }
 
-  /** Runs a command to its end, or for so long. @param daemons what it starts in the background runs until `end` */
+  /** Runs a command with a timeout. @param daemons let its background processes run until `end` */
   async run(command: string, ms: number, daemons = false): Promise<Result> {
     const running = this.#start(command, { daemons });
     let stdout = '';
@@ -139,7 +142,7 @@ export class Processes {
     return { ...exit, stdout, stderr: running.stderr, output: running.output, late: running.told };
   }
 
-  /** Ends all of them at once. */
+  /** Kills all processes. */
   end(): void {
     this.#over = true;
     for (const running of this.#running) running.signal('SIGKILL');

@@ -1,26 +1,29 @@
-/** Waits that say what they wait for, so that an operator need not guess. */
+/** Waits that print their progress, so that the user sees what a run is waiting for. */
 import { setTimeout as after } from 'node:timers/promises';
 
-/** So often an operator hears of a wait. */
+/** The interval between progress messages. */
 export const TELL_MS = 10_000;
-const [AGAIN_MS, LOOK_MS] = [100, 500];
-/** A question that starts a program takes the processors from the nodes. So the pause is some times as long as the question took, up to a limit. */
+const [RETRY_MS, POLL_MS] = [100, 500];
+/**
+ * Each poll starts a process, which competes with the nodes for CPU. So the pause is a multiple of its duration,
+ * capped.
+ */
 const [PAUSES, LONGEST_PAUSE_MS] = [3, 1_000];
 
 interface Waiting {
-  /** What has to happen. */
+  /** The awaited condition, for messages. */
   readonly what: string;
   readonly ms: number;
-  /** Null: it has happened; else the last answer. */
+  /** Polls once. Resolves to null on success, and otherwise to the error. */
   readonly ask: () => Promise<string | null>;
-  /** Why it cannot happen any more; null: it still can. */
+  /** Returns a reason to give up at once, or null. */
   readonly broken?: () => string | null;
-  /** After waiting so long: would it have happened by now, however slow the machine was? */
+  /** Has the timeout passed, even allowing for machine load? */
   readonly overdue?: (waitedMs: number) => boolean;
   readonly tell: (sentence: string) => void;
 }
 
-/** Says every few seconds what is under way, until the work is done. */
+/** Prints `what` periodically until the work is done. */
 export async function withProgress<T>(tell: (sentence: string) => void, what: () => string, work: Promise<T>): Promise<T> {
   const begun = performance.now();
   const timer = setInterval(() => tell(`waiting for ${Math.round((performance.now() - begun) / 1000)} s: ${what()}`), TELL_MS);
@@ -31,21 +34,21 @@ export async function withProgress<T>(tell: (sentence: string) => void, what: ()
   }
 }
 
-/** Why it did not happen. */
+/** A failed wait. */
 export interface Unanswered { readonly why: string; /** More time would not help. */ readonly broken: boolean }
 
-/** Asks again and again. @returns null when it has happened */
+/** Polls until the condition holds. @returns null on success */
 export async function waitFor({ what, ms, ask, broken = () => null, overdue = () => false, tell }: Waiting): Promise<Unanswered | null> {
   const begun = performance.now();
   const waited = (): number => Math.round((performance.now() - begun) / 1000);
   let said = 'nothing yet';
   const timers = [setInterval(() => { tell(`waiting for ${what} for ${waited()} s (timeout ${Math.round(ms / 1000)} s); the last answer: ${said}`); }, TELL_MS)];
-  // An answer may take long when all is lost already.
+  // Check `broken` during a poll too, since a poll may hang after a node has died.
   const lost = new Promise<Unanswered>((resolve) => {
     timers.push(setInterval(() => {
       const why = broken();
       if (why !== null) resolve({ why, broken: true });
-    }, LOOK_MS));
+    }, POLL_MS));
   });
   try {
     for (;;) {
@@ -58,7 +61,7 @@ export async function waitFor({ what, ms, ask, broken = () => null, overdue = ()
       const waitedMs = performance.now() - begun;
       const late = overdue(waitedMs);
       if (late || waitedMs > ms) return { why: `timed out after ${waited()} s waiting for ${what}: ${said}`, broken: late };
-      await after(Math.min(Math.max(AGAIN_MS, PAUSES * (performance.now() - asked)), LONGEST_PAUSE_MS));
+      await after(Math.min(Math.max(RETRY_MS, PAUSES * (performance.now() - asked)), LONGEST_PAUSE_MS));
     }
   } finally {
     for (const timer of timers) clearInterval(timer);

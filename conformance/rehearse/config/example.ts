@@ -1,4 +1,4 @@
-/** Cluster files to begin with: that of the group that comes with the package, and those of stores that many know. */
+/** Writes example cluster files: for the bundled server, and for some well-known stores. */
 import { cpSync, existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tell } from '../../shared/exit.js';
@@ -7,7 +7,7 @@ import { didYouMean } from '../../shared/nearest.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { shellWords } from '../../../spec/common/text.js';
 
-/** Writes the file of the group. @throws InputError where there is a file already */
+/** Writes the cluster file of the bundled server. @throws InputError if the file exists */
 export function writeExample(path: string): void {
   if (existsSync(path)) throw new InputError(`${path}: the file already exists; delete it, or name another`);
   writeFileSync(path, EXAMPLE);
@@ -16,7 +16,7 @@ export function writeExample(path: string): void {
 
 const KNOWN = ['nats', 'etcd', 'zookeeper'];
 
-/** Writes the files of another store. @throws InputError where the directory has files already */
+/** Copies the example of another store. @throws InputError if the directory is not empty */
 export function writeExampleOf(name: string, directory: string): void {
   if (!KNOWN.includes(name)) throw new UsageError(`--example: there is no example "${name}"; there are: ${KNOWN.join(', ')}${didYouMean(name, KNOWN)}`);
   if (existsSync(directory) && (!statSync(directory).isDirectory() || readdirSync(directory).length > 0)) throw new InputError(`${directory}: expected a new or an empty directory, got existing files; name another`);
@@ -24,7 +24,7 @@ export function writeExampleOf(name: string, directory: string): void {
   tell(`wrote the example ${name}. Try it: ${shellWords(['cutcheck', 'rehearse', join(directory, 'cluster.json'), '--faults', 'none'])}`);
 }
 
-/** The file for the group that comes with the package. */
+/** The cluster file of the bundled server. */
 export const EXAMPLE = `// How to run the cluster that is rehearsed. This file runs the group that comes with cutcheck. For your own store, change the commands.
 // {id}: n1, n2, n3    {dir}: directory of a node    {home}: directory of the run    {here}: directory of this file    {cutcheck}: this command
 // {address}, {port}: where a node listens    {addresses}: all of them, with commas    {n1}, {n2}, {n3}: one of them

@@ -10,7 +10,7 @@ import { mistakesIn, type Mistake } from './rules.js';
 import { clusterText } from './text.js';
 import { clusterFile, type ClusterFile } from './schema.js';
 
-/** So many mistakes are listed. A file with more is no cluster file. */
+/** The maximum number of mistakes that are listed. */
 const LISTED = 50;
 
 /** Reads a cluster file, which may have comments. @throws InputError, with a sentence for each mistake */
@@ -22,7 +22,7 @@ export function readClusterFile(path: string, anyAddress = false): ClusterFile {
   }
   const { data, error } = clusterFile.safeParse(value);
   const ofTypes = error?.issues.flatMap((issue) => mistakesOf(issue, value)) ?? [];
-  // The rules see the entries that have the right type, and know that the others are there.
+  // The rules get only the well-typed entries, and the names of the others, so that no mistake is reported twice.
   const wrong = new Set(ofTypes.map(({ entry }) => entry));
   const sound = Object.entries(value).filter(([name]) => !wrong.has(name) && Object.hasOwn(clusterFile.shape, name));
   const ofRules = mistakesIn(clusterFile.partial().parse(Object.fromEntries(sound)), new Set(Object.keys(value)), anyAddress);

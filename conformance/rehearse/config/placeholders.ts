@@ -1,4 +1,4 @@
-/** Fills in the placeholders of commands: addresses of the nodes, their directories, and what belongs to the run. */
+/** Fills in the placeholders of commands, such as the addresses and directories of the nodes. */
 import { fileURLToPath } from 'node:url';
 import { shellQuote } from '../../../spec/common/text.js';
 import type { ClusterFile } from './schema.js';
@@ -8,29 +8,29 @@ const main = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 
 export type Values = Readonly<Record<string, string>>;
 
-/** A node as commands name it. The first port is that of {port} and {address}. */
+/** The first port is that of {port} and {address}. */
 export interface Named { readonly id: string; readonly dir: string; readonly ports: readonly number[] }
 
-interface Ways<Node extends Named> {
+interface Context<Node extends Named> {
   readonly file: ClusterFile;
   readonly home: string;
   readonly members: readonly Node[];
-  /** Where the other nodes reach one: the port of its relay. */
+  /** Returns the port of a node's relay, at which the other nodes reach it. */
   readonly relayOf: (id: string, nth: number) => number;
 }
 
 export class Placeholders<Node extends Named> {
-  readonly #ways: Ways<Node>;
+  readonly #context: Context<Node>;
   readonly #ports: number;
 
-  constructor(ways: Ways<Node>) {
-    this.#ways = ways;
-    this.#ports = portsOf(ways.file);
+  constructor(context: Context<Node>) {
+    this.#context = context;
+    this.#ports = portsOf(context.file);
   }
 
-  /** A command with its placeholders filled in. What is meant for a node names the others by the addresses of their relays. */
+  /** Fills in a command. A command for one node gets the relay addresses of the others. */
   fill(command: string, member?: Node, more: Values = {}): string {
-    const { file, home, members, relayOf } = this.#ways;
+    const { file, home, members, relayOf } = this.#context;
     const ofPort = (nth: number, suffix: string): { readonly all: Values; readonly own: (one: Node) => Values } => {
       const announced = ({ id }: Node): string => `127.0.0.1:${relayOf(id, nth)}`;
       const direct = ({ ports }: Node): string => `127.0.0.1:${ports[nth]}`;
@@ -48,9 +48,9 @@ export class Placeholders<Node extends Named> {
     });
   }
 
-  /** For a command that reaches these nodes alone. The first of them has to answer for the others too. */
+  /** Returns placeholders that point only at these nodes. The placeholders of other nodes point at the first. */
   only(nodes: readonly Node[]): Values {
-    const { members } = this.#ways;
+    const { members } = this.#context;
     const [first = members[0]] = nodes;
     return merged(this.#eachPort((nth, suffix) => {
       const address = (one?: Node): string => `127.0.0.1:${one?.ports[nth]}`;
@@ -61,9 +61,9 @@ export class Placeholders<Node extends Named> {
     }));
   }
 
-  /** For a command that reaches all nodes, another one first for each number: programs often ask the first one. */
+  /** Returns placeholders with the nodes rotated by `number`, since many programs call the first address. */
   beginningWith(number: number): Values {
-    const { members } = this.#ways;
+    const { members } = this.#context;
     const first = number % members.length;
     const turned = [...members.slice(first), ...members.slice(0, first)];
     return merged(this.#eachPort((nth, suffix) => {

@@ -1,4 +1,7 @@
-/** What the types of a cluster file cannot say: which placeholders a command may have, what belongs together, and that no command leaves this machine. */
+/**
+ * Validates a cluster file beyond its schema: the placeholders of each command, the entries that require each other,
+ * and that no command names another machine.
+ */
 import { greatest } from '../../shared/faults/extremes.js';
 import { nearest } from '../../shared/nearest.js';
 import { isLoopback } from '../../../src/server/listen.js';
@@ -9,25 +12,25 @@ export interface Mistake { readonly entry: string; readonly what: string }
 /** The entries of a cluster file that have the right type. */
 type Entries = { readonly [Name in keyof ClusterFile]?: ClusterFile[Name] | undefined };
 
-/** A word in braces. After "$" and "%" it belongs to the shell, or to curl. */
+/** A word in braces. After "$" or "%", the braces belong to the shell or to curl. */
 export const PLACEHOLDER = /(?<![$%])\{([a-z][a-z0-9_]*)\}/g;
 
-/** Those that any command may have, beside the names of the nodes. */
+/** The placeholders that any command may use, besides the names of the nodes. */
 const OF_ALL = ['home', 'here', 'cutcheck', 'addresses'];
 const OF_A_NODE = ['id', 'dir', 'address', 'announced', 'port'];
-/** What else a command may have. Those that are not here are about all nodes. */
+/** The further placeholders of each entry. A command that is not listed runs once for the whole cluster. */
 const OWN: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(['start', 'restart', 'join', 'ready_command', 'join_ready', 'add', 'compact', 'applied', 'log', 'took_effect'].map((name) => [name, [...OF_A_NODE, 'peers']])),
   peer: OF_A_NODE, lead: ['id'],
-  // The node whose turn it is.
+  // Here {address} and {port} are those of the node whose turn it is.
   write: ['address', 'port', 'key', 'value'], read: ['address', 'port', 'key'], client: ['address', 'port', 'key'],
 };
 const KNOWN = [...OF_ALL, ...OF_A_NODE, 'peers', 'key', 'value'];
-/** They are looked for in what a command prints, and nothing is filled in. */
+/** The entries that are texts to search for in output. They have no placeholders. */
 const TEXTS = ['ready_text', 'snapshot_text', 'absent'];
 const NO_COMMANDS = ['$schema', 'name', 'client_for', 'log_files', ...TEXTS];
 
-/** A node has more than one port where these are used: {port2}, {address2}, {n1_2} and so on. */
+/** The placeholders that give a node further ports: {port2}, {address2}, {n1_2} and so on. */
 const NUMBERED = /^(port|address|announced|addresses|n[1-9]_)([2-9])$/;
 
 /** All commands, each with the entry that it belongs to. */
@@ -36,7 +39,7 @@ const commandsOf = (file: Entries): readonly (readonly [entry: string, command: 
 
 const wordsIn = (text: string): readonly string[] => [...text.matchAll(PLACEHOLDER)].map(([, word = '']) => word);
 
-/** So many ports each node needs. */
+/** Returns the number of ports that each node needs. */
 export const portsOf = (file: ClusterFile): number =>
   greatest([1, ...commandsOf(file).flatMap(([, text]) => wordsIn(text).map((word) => Number(NUMBERED.exec(word)?.[2] ?? 1)))]);
 
@@ -49,7 +52,7 @@ export function mistakesIn(file: Entries, given: ReadonlySet<string>, anyAddress
   return [...inCommands, ...missing(file, given)].map(({ entry, what }) => ({ entry, what: entry === '' ? what : `${entry}: ${what}` }));
 }
 
-/** Each placeholder is filled in when its command runs, or it is refused here. */
+/** Describes a placeholder that would not be filled in for this entry, or returns null. */
 function wrongPlaceholder(nodes: number, entry: string, word: string): string | null {
   const [, numbered, port = ''] = NUMBERED.exec(word) ?? [];
   const name = numbered?.replace(/^(n\d)_$/, '$1') ?? word;
@@ -59,7 +62,7 @@ function wrongPlaceholder(nodes: number, entry: string, word: string): string | 
     return `there is no placeholder {${word}}${like === undefined ? '' : `; did you mean {${like}}?`}`;
   }
   if (node !== undefined && Number(node) > nodes) return `there is no node for {${word}}: the cluster has ${nodes}`;
-  // The text of a node becomes a part of "start".
+  // "peer" is substituted into "start", and describes only one other node.
   const allowed = [...entry === 'peer' ? ['here'] : OF_ALL, ...OWN[entry] ?? []];
   if ((node !== undefined && entry !== 'peer') || allowed.includes(name)) return null;
   if (name === 'key' || name === 'value') return `{${word}} belongs to "write"${name === 'key' ? ' and "read"' : ''}, and is not known here`;

@@ -1,4 +1,6 @@
-/** The cluster file: how to start a store, write to it, read from it and cut it over. All that a rehearsal knows of a cluster stands there. */
+/**
+ * The schema of the cluster file, which is all that a rehearsal knows of a store: how to start, call and cut it over.
+ */
 import { z } from 'zod';
 
 /** The calls that a client program can take. */
@@ -48,5 +50,5 @@ export const clusterFile = z.strictObject({
 
 export type ClusterFile = z.infer<typeof clusterFile>;
 
-/** The commands that "restart" gives all nodes, one round after the other. */
+/** Returns the command of each round of "restart". */
 export const roundsOf = ({ restart }: Pick<ClusterFile, 'restart'>): readonly string[] => restart === undefined ? [] : typeof restart === 'string' ? [restart] : restart;

@@ -1,4 +1,4 @@
-/** The text of a cluster file: JSON with comments, as people leave it after an edit. Each mistake is named with its line. */
+/** Parses a cluster file, which is JSON with comments, and keeps the line of each entry for error messages. */
 import { statSync } from 'node:fs';
 import { evaluate, parse, type ObjectNode } from '@humanwhocodes/momoa';
 import { InputError } from '../../../spec/common/errors.js';
@@ -8,18 +8,18 @@ import { readText } from '../../shared/read-text.js';
 
 export interface ClusterText {
   readonly value: unknown;
-  /** The line of an entry; null: it is not there. */
+  /** Returns the line of an entry, or null if it is missing. */
   readonly lineOf: (entry: string) => number | null;
-  /** Entries that stand twice. */
+  /** The duplicate entries. */
   readonly repeated: readonly { readonly line: number; readonly what: string }[];
 }
 
-/** The parser takes a hundred times the memory of its text. */
+/** The size limit, since the parser takes a hundred times the memory of its text. */
 const MOST_BYTES = 1 << 20;
-/** Brackets in these do not nest. */
+/** Removed before the check of nesting depth, since brackets in them do not count. */
 const STRINGS_AND_COMMENTS = /"(?:[^"\\\r\n]+|\\.)*"?|\/\/.*|\/\*[^]*?(?:\*\/|$)/g;
 
-/** Comments may stand on lines of their own and after an entry, and a comma may follow the last entry. @throws InputError */
+/** Allows comments and trailing commas. @throws InputError */
 export function clusterText(path: string): ClusterText {
   if (statSync(path).size > MOST_BYTES) {
     throw new InputError(`${path}: expected a cluster file of up to 1 MB, got a larger one: move long commands into scripts`);
@@ -39,7 +39,7 @@ export function clusterText(path: string): ClusterText {
   return { value: valueOf(root), lineOf: (entry) => lines.get(entry) ?? null, repeated };
 }
 
-/** The object has its own members alone. So a name such as `__proto__` is an unknown name like any other. */
+/** Creates only own properties, so that `__proto__` is reported like any other unknown entry. */
 const valueOf = ({ members }: ObjectNode): unknown => Object.fromEntries(members.map(({ name, value }) => [name.type === 'String' ? name.value : name.name, evaluate(value)]));
 
 function parsed(path: string, text: string): ReturnType<typeof parse>['body'] {

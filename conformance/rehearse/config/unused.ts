@@ -1,8 +1,8 @@
-/** Finds the entries of a cluster file that have no effect because of other entries, so that the user can be told. */
+/** Finds the entries of a cluster file that other entries make ineffective. */
 import { PLACEHOLDER } from './rules.js';
 import { roundsOf, type Call, type ClusterFile } from './schema.js';
 
-/** A sentence for each reason; none where every entry is used. */
+/** Returns a note for each group of unused entries. */
 export function unusedEntries(file: ClusterFile): readonly string[] {
   const there = (names: readonly (keyof ClusterFile)[]): readonly string[] => names.filter((name) => file[name] !== undefined);
   const byUrl = /^[a-z]+:\/\//.test(file.client ?? '');

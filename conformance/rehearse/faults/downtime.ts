@@ -1,8 +1,8 @@
-/** Advice after a failed restart, from a second try with downtime. It says what was observed, and what to try next. */
+/** Gives advice after a failed rolling restart, based on a retry with downtime. */
 import type { Halt } from './restarts.js';
 import type { Round } from '../round.js';
 
-/** @param again the same change with all nodes stopped and started; null: it could not be tried */
+/** @param again the result of the same change with all nodes stopped at once; null if it could not be run */
 export function adviceOn({ nodes, round, others }: Halt, again: Pick<Round, 'checks' | 'halt'> | null): string | null {
   if (again === null || nodes.length === 0) return null;
   if (again.checks.some(({ verdict }) => verdict === 'failed')) {

@@ -1,35 +1,35 @@
-/** The faults by their names: what each does around the cutover, why it matters, and which finding it is about. */
+/** The catalogue of faults: the steps of each around the cutover, why it matters, and the finding that it tests for. */
 import { Draws } from '../../shared/faults/draws.js';
 import { roundsOf, type ClusterFile } from '../config/schema.js';
 import { lacks, type Does, type Step } from './steps.js';
 
-/** The links between the nodes while the cutover is requested. */
+/** The state of the links during the cutover. `whole` links have no injected latency. */
 export type LinksThen = 'whole' | 'slow';
 
 interface Fault {
   readonly why: string;
-  /** Its page below spec/findings; null: none is about it. */
+  /** The finding's page in spec/findings, or null. */
   readonly finding: string | null;
-  /** Its moments are shares of the time that a cutover takes on such links. Left out: they are not. */
+  /** Its steps are timed at fractions of a cutover's duration on these links. If absent, its times are fixed. */
   readonly within?: LinksThen;
-  /** It runs only if "--faults" names it: a correct change may fail there. */
+  /** It runs only if "--faults" names it, since a correct change may fail under it. */
   readonly named?: true;
-  /** This step is left out where the cluster file has no command for it. */
+  /** An optional step, which is left out if the cluster file has no command for it. */
   readonly spares?: Does;
-  /** @param took so many milliseconds a cutover takes without a fault */
+  /** @param took the duration of a cutover without a fault, in milliseconds */
   readonly steps: (draws: Draws, took: number) => readonly Step[];
 }
 
 /** When the cutover is requested. */
 const CUTOVER_MS = 2_000;
 const cutover: Step = { at: CUTOVER_MS, does: 'cutover', to: '', lasts: 0 };
-/** So long a message takes there and back on slow links. */
+/** The round-trip latency of slow links. */
 export const SLOW_MS = 600;
 
-/** What waits for an answer comes last. */
+/** Sorts steps by time. Steps that wait for the cutover's answer come last. */
 export const inOrder = (steps: readonly Step[]): readonly Step[] => steps.toSorted((left, right) => Number(left.after !== undefined) - Number(right.after !== undefined) || left.at - right.at);
 const later = (ms: number, does: Does, to = '', lasts = 0): Step => ({ at: Math.round(CUTOVER_MS + ms), does, to, lasts });
-/** So long after the request was answered. */
+/** A step that runs `ms` after the cutover request is answered. */
 const answered = (ms: number, does: Does, to = '', lasts = 0): Step => ({ at: ms, does, to, lasts, after: 'cutover' });
 const share = (draws: Draws, took: number, from = 0, to = 95): number => took * draws.between(from, to) / 100;
 
@@ -39,15 +39,15 @@ const PHASES: Readonly<Record<'before' | 'during' | 'after', (draws: Draws, took
   after: (draws, _took, does, to, lasts) => answered(draws.between(200, 2_500), does, to, lasts),
 };
 
-/** One fault in a phase of the cutover; the seed gives the moment and how long it lasts. */
+/** One fault before, during or after the cutover. The seed decides its time and duration. */
 const around = (phase: keyof typeof PHASES, does: Does, to: string) => (draws: Draws, took: number): readonly Step[] =>
   inOrder([cutover, PHASES[phase](draws, took, does, to, draws.between(1_500, 4_000))]);
 
-/** A cutover on slow links, so that its entry waits for the other nodes. */
+/** A cutover on slow links, so that its entry stays uncommitted for a while. */
 const onSlowLinks = (requests: (draws: Draws, took: number) => readonly Step[]) => (draws: Draws, took: number): readonly Step[] =>
   inOrder([{ ...later(-500, 'slow', 'all', Math.round(3_000 + 2 * took)), by: SLOW_MS }, ...requests(draws, took)]);
 
-/** An impatient operator: each of three clients leaves at a later part of the cutover, and the next one comes then. */
+/** Three requests in a row, each cancelled at a later stage of the cutover. */
 const impatient = (draws: Draws, took: number): readonly Step[] => {
   const leave = [[5, 35], [35, 65], [65, 95]].map(([from, to]) => Math.round(share(draws, took, from, to)));
   return leave.map((lasts, at) => ({ ...later(leave.slice(0, at).reduce((sum, each) => sum + each, 0), 'cutover'), lasts }));
@@ -55,7 +55,7 @@ const impatient = (draws: Draws, took: number): readonly Step[] => {
 
 const SLOW_CUTOVER = onSlowLinks(() => [cutover]);
 
-/** Those that may come together. */
+/** The faults that 'two-at-once' combines. */
 const SINGLE = (['before', 'during', 'after'] as const).flatMap((phase) => [
   around(phase, 'kill', 'leader'), around(phase, 'freeze', 'leader'), around(phase, 'isolate', 'leader'), around(phase, 'kill', 'follower'), around(phase, 'isolate', 'follower'),
 ]).concat(SLOW_CUTOVER);
@@ -108,7 +108,7 @@ export const FAULTS = {
   'node-left-out': { why: 'An operator forgets a node, which keeps the old configuration.', finding: null, named: true, steps: () => [{ ...cutover, how: 'node-left-out' }] },
 } as const satisfies Readonly<Record<string, Fault>>;
 
-/** The page of a finding. */
+/** Returns the path of a finding's page. */
 export const pageOf = (finding: string): string => `spec/findings/${finding}.md`;
 
 export type FaultName = keyof typeof FAULTS;
@@ -116,20 +116,23 @@ export const faultNames = Object.keys(FAULTS) as FaultName[];
 /** The faults that run when the user names none. */
 export const usualFaults = faultNames.filter((name) => (FAULTS[name] as Fault).named !== true);
 
-/** Null: its moments do not depend on how long a cutover takes. */
+/** Returns the links on which a cutover must be timed for this fault, or null if it needs no timing. */
 export const withinOf = (name: FaultName): LinksThen | null => (FAULTS[name] as Fault).within ?? null;
 
-/** @param took so many milliseconds a cutover takes without a fault, on the links that it will have */
+/** @param took the duration of a cutover without a fault, on the fault's links */
 export const stepsOf = (name: FaultName, seed: number, took = 1_500): readonly Step[] => FAULTS[name].steps(new Draws(seed, name), took);
 
-/** These may come between two rounds of restarts. */
+/** The faults that may run between two rounds of restarts. */
 const BETWEEN: readonly Does[] = ['kill', 'freeze', 'isolate'];
 
-/** The same for a cluster, without the step that the fault can spare. With several rounds of restarts the seed decides after which one a fault comes. */
+/**
+ * Like `stepsOf`, adapted to a cluster file: it drops an unsupported optional step. With several rounds of restarts,
+ * the seed decides which round a fault follows.
+ */
 export function stepsFor(file: ClusterFile, ...[name, seed, took]: Parameters<typeof stepsOf>): readonly Step[] {
   const [rounds, draws] = [roundsOf(file).length, new Draws(seed, `${name}, round`)];
   const steps = stepsOf(name, seed, took).filter((step) => step.does !== (FAULTS[name] as Fault).spares || lacks(file, [step]) === null);
-  // What follows something else that comes after the answer stays there.
+  // If several steps follow the answer, they keep their order after the last round.
   const alone = steps.filter(({ after }) => after !== undefined).length === 1;
   return steps.map((step) => {
     const round = alone && step.after !== undefined && BETWEEN.includes(step.does) && rounds > 1 ? draws.between(1, rounds) : rounds;

@@ -1,4 +1,4 @@
-/** How long a cutover takes when nothing goes wrong: faults that hit it come at shares of that time. */
+/** Measures the duration of a cutover without faults. Faults that must hit the cutover are timed at fractions of it. */
 import { setTimeout as after } from 'node:timers/promises';
 import { Draws } from '../../shared/faults/draws.js';
 import { Clients } from '../clients/clients.js';
@@ -13,7 +13,11 @@ import { Steps } from './take-steps.js';
 const [WRITES, WRITTEN_MS, LOOK_MS] = [20, 60_000, 50];
 const NAMES: Readonly<Record<LinksThen, string>> = { whole: 'normal', slow: 'slow' };
 
-/** One cutover of a fresh cluster, under writes, in milliseconds; null: it was not confirmed. @throws NotDriven when the cluster takes no writes */
+/**
+ * Times one cutover of a fresh cluster under load, in milliseconds.
+ * @returns null if it was not confirmed
+ * @throws NotDriven if the cluster accepts no writes
+ */
 export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, processes, seed, tell, printed }: Omit<RoundOptions, 'instead'>): Promise<number | null> {
   tell(`measuring how long a cutover takes on ${NAMES[links]} links without a fault`);
   const cluster = await Cluster.start(file, home, processes, printed, tell);
@@ -36,24 +40,27 @@ export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, p
     tell(done ? `a cutover takes ${took} ms on ${NAMES[links]} links` : `a cutover on ${NAMES[links]} links was not confirmed within ${took} ms`);
     return done ? took : null;
   } finally {
-    // The clients and the links do not end by themselves.
+    // The clients and the proxies must be stopped explicitly.
     await clients.stop();
     cluster.close();
   }
 }
 
-/** What is known of these times. Each is measured once, when a fault asks for it. */
+/** Caches the measurements. Each is made on first use. */
 export class CutoverTimes {
   readonly #given: number | null;
   readonly #measure: (links: LinksThen) => Promise<number | null>;
   readonly #known = new Map<LinksThen, Promise<number | null>>();
 
-  /** @param given the time for all of them; null: they are measured */
+  /** @param given the value of `--cutover-takes`, which replaces all measurements, or null */
   constructor(given: number | null, measure: (links: LinksThen) => Promise<number | null>) {
     [this.#given, this.#measure] = [given, measure];
   }
 
-  /** On the links that a fault gives the cutover. Undefined: its moments do not depend on it; null: no cutover was confirmed on them. */
+  /**
+   * Returns the duration for a fault: undefined if the fault needs none, and null if no cutover was confirmed on its
+   * links.
+   */
   async of(fault: FaultName): Promise<number | null | undefined> {
     const links = withinOf(fault);
     if (links === null) return undefined;

@@ -1,20 +1,20 @@
-/** The order in which an operator gives the nodes their new configurations: round by round, back again, or with a mistake that many make. */
+/** The orders in which an operator restarts the nodes: round by round, with a rollback, or with a common mistake. */
 import type { Draws } from '../../shared/faults/draws.js';
 
 export const HOWS = ['back-after-first', 'back-after-last', 'round-too-early', 'round-skipped', 'node-left-out'] as const;
 export type How = typeof HOWS[number];
 
-/** These nodes get the configuration of one round, one after the other. 0: that of "start". */
+/** These nodes are restarted in turn with the configuration of one round. Round 0 is that of "start". */
 export interface Stage {
   readonly round: number;
   readonly nodes: readonly string[];
-  /** The next stage begins at once, without a look at "healthy". */
+  /** The next stage begins at once, without waiting for "healthy". */
   readonly hurried?: true;
 }
 
 const turn = (nodes: readonly string[], rounds: readonly number[]): readonly Stage[] => rounds.map((round) => ({ round, nodes }));
 
-/** As it should be: each round over all nodes. */
+/** The correct order: each round over all nodes. */
 export const inRounds = (rounds: number, nodes: readonly string[]): readonly Stage[] => turn(nodes, Array.from({ length: rounds }, (_, at) => at + 1));
 
 const PLANS: Readonly<Record<How, (rounds: number, nodes: readonly string[], draws: Draws) => readonly Stage[]>> = {
@@ -37,8 +37,8 @@ const PLANS: Readonly<Record<How, (rounds: number, nodes: readonly string[], dra
 
 export const stagesOf = (how: How, rounds: number, nodes: readonly string[], draws: Draws): readonly Stage[] => PLANS[how](rounds, nodes, draws);
 
-/** A round can be left out, or begun too early, only where there is another one after it. */
+/** Does this mistake need at least two rounds? */
 export const needsRounds = (how: How): boolean => how === 'round-too-early' || how === 'round-skipped';
 
-/** In the end all nodes have the configuration that they began with. */
+/** Does this order end with a rollback to the original configuration? */
 export const goesBack = (how?: How): boolean => how === 'back-after-first' || how === 'back-after-last';

@@ -1,4 +1,6 @@
-/** A change that restarts the nodes: in each round all of them get the configuration of that round. Faults come between two restarts. */
+/**
+ * Performs a rolling restart: each round gives all nodes that round's configuration. Faults run only between restarts.
+ */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Cluster, Member } from '../cluster/cluster.js';
 import { configurationsOf } from '../cluster/configurations.js';
@@ -7,51 +9,51 @@ import { inRounds, type Stage } from './plans.js';
 import type { Span } from '../report/timeline.js';
 import type { Unanswered } from '../cluster/waits.js';
 
-/** Faults that have waited begin in this time. */
+/** A pause after each restart, in which waiting faults can begin. */
 const PAUSE_MS = 50;
 
-/** A node did not come back, and the change ended there. */
+/** A restart from which a node did not come back, which ends the change. */
 export interface Halt {
   readonly nodes: readonly string[];
   readonly round: number;
   readonly why: string;
-  /** More time would not have helped: it has ended, repeated an error, or had its time. */
+  /** More time would not have helped: the node exited, repeated an error, or timed out even allowing for load. */
   readonly certain: boolean;
-  /** What the nodes have said since that restart, and do not say when all is well. */
+  /** The nodes' output that does not occur in normal operation. */
   readonly quotes: readonly string[];
   /** Which round each of the other nodes runs, in words. Empty if no other node runs. */
   readonly others: string;
 }
 
-interface Ways {
+interface Context {
   readonly cluster: Cluster;
   readonly happened: (what: string) => void;
-  /** Since then no fault lasts; Infinity: one does. */
+  /** Returns the time at which the last slow link ended; Infinity while one is slow. */
   readonly quietSince?: () => number;
   /** The clock of the run. */
   readonly now?: () => number;
 }
 
 export class Restarts {
-  /** The rounds that are done, with their times. */
+  /** The finished rounds, with their times. */
   readonly rounds: Span[] = [];
   halt: Halt | null = null;
-  readonly #ways: Required<Ways>;
-  /** Faults under way, and the restart of a node: only one of both at a time. */
+  readonly #context: Required<Context>;
+  /** The faults in progress, and the restart in progress. The two exclude each other. */
   readonly #faults = new Set<Promise<unknown>>();
   #restart: Promise<unknown> | null = null;
   #change: Promise<string | null> | null = null;
 
-  constructor(ways: Ways) {
-    this.#ways = { quietSince: () => 0, now: () => performance.now(), ...ways };
+  constructor(context: Context) {
+    this.#context = { quietSince: () => 0, now: () => performance.now(), ...context };
   }
 
-  /** How many faults are under way. */
+  /** The number of faults in progress. */
   get faults(): number {
     return this.#faults.size;
   }
 
-  /** Does something while no node is restarted. */
+  /** Runs a fault once no restart is in progress. */
   async between(fault: () => Promise<void>): Promise<void> {
     while (this.#restart !== null) await this.#restart;
     const work = fault();
@@ -59,14 +61,18 @@ export class Restarts {
     await work.finally(() => this.#faults.delete(work));
   }
 
-  /** Restarts all nodes, once: who asks again hears how it went. @param stages the order; left out: as it should be @returns why it stopped, or null */
+  /**
+   * Performs the change once; later calls get the same result.
+   * @param stages the order of restarts, by default the correct one
+   * @returns why it stopped, or null
+   */
   all(stages?: readonly Stage[]): Promise<string | null> {
-    const { file, members } = this.#ways.cluster;
+    const { file, members } = this.#context.cluster;
     return this.#change ??= this.#all(stages ?? inRounds(roundsOf(file).length, members.map(({ id }) => id)));
   }
 
   async #all(stages: readonly Stage[]): Promise<string | null> {
-    const { cluster, happened, now } = this.#ways;
+    const { cluster, happened, now } = this.#context;
     for (const [at, { round, nodes, hurried }] of stages.entries()) {
       const what = round === 0 ? 'back to the old configuration' : `round ${round} of ${roundsOf(cluster.file).length}`;
       if (stages.length > 1) happened(`${what} begins`);
@@ -74,9 +80,9 @@ export class Restarts {
       const members = nodes.flatMap((id) => cluster.member(id) ?? []);
       for (const some of cluster.file.downtime === true ? [members] : members.map((member) => [member])) {
         while (this.#faults.size > 0) await Promise.all(this.#faults);
-        // Who is in a hurry waits neither after the last node of a round, nor before the first one of the next.
+        // A hurried stage skips the health check after its last node, and before the first node of the next stage.
         const [begins, ends] = [some[0] === members[0] && stages[at - 1]?.hurried === true, some.at(-1) === members.at(-1) && hurried === true];
-        const restart = this.#some(some, round, begins, ends);
+        const restart = this.#restartNodes(some, round, begins, ends);
         this.#restart = restart;
         const late = await restart;
         this.#restart = null;
@@ -88,9 +94,13 @@ export class Restarts {
     return null;
   }
 
-  /** @param begins true: does not wait before the restart until the cluster is healthy @param ends true: does not wait for that after the restart */
-  async #some(members: readonly Member[], round: number, begins: boolean, ends: boolean): Promise<string | null> {
-    const { cluster, happened, quietSince } = this.#ways;
+  /**
+   * Restarts some nodes together.
+   * @param begins skip the health check before the restart
+   * @param ends skip the health check after it
+   */
+  async #restartNodes(members: readonly Member[], round: number, begins: boolean, ends: boolean): Promise<string | null> {
+    const { cluster, happened, quietSince } = this.#context;
     const ids = members.map(({ id }) => id);
     const unhealthy = begins ? null : await cluster.healthy(() => cluster.exited());
     if (unhealthy !== null) return this.#halted([], round, unhealthy);
@@ -122,7 +132,7 @@ export class Restarts {
   }
 
   #halted(nodes: readonly string[], round: number, { why, broken }: Unanswered): string {
-    const { cluster } = this.#ways;
+    const { cluster } = this.#context;
     const others = configurationsOf(cluster.members.filter(({ id, running }) => !nodes.includes(id) && running?.exit === null));
     const quotes = cluster.printed.unusual(nodes).map((line) => cluster.named(line));
     this.halt = { nodes, round, why, certain: broken, quotes, others };

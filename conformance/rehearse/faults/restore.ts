@@ -1,4 +1,4 @@
-/** Puts an old copy of the directory of a node back, as after a restored image of its disk. */
+/** Restores an old copy of a node's directory, as after restoring a disk image. */
 import { rmSync } from 'node:fs';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Clients } from '../clients/clients.js';
@@ -8,40 +8,40 @@ import { RECOVERY_MS } from '../cluster/patience.js';
 import { patient } from '../cluster/patience.js';
 import type { Store } from '../clients/store-calls.js';
 
-const [WRITES, LOOK_MS] = [10, 50];
+const [WRITES, POLL_MS] = [10, 50];
 
-/** Does something to a cluster, and tells when it is over. */
+/** Runs a fault from `begin` to `end`, and records it in the timeline. */
 export type Fault = (what: string, begin: () => Promise<void>, end: () => Promise<readonly boolean[]>) => Promise<unknown>;
 
-interface Ways {
+interface Context {
   readonly cluster: Cluster; readonly clients: Clients; readonly store: Store; readonly happened: (what: string) => void; readonly fault: Fault;
-  /** The node has to get a snapshot from the others then. */
+  /** The restored node must then receive a snapshot. */
   readonly snapshot: boolean;
 }
 
 /**
- * An old copy has forgotten what the node had confirmed, and that is no fault of the store. So the others have to have all of it before the copy comes back,
- * and another leader, who knows nothing of what this node had.
+ * The restored node forgets entries that it has acknowledged, which Raft does not tolerate in general. So the copy is
+ * restored only after a new leader has committed a write, and no longer counts on those acknowledgements.
  *
- * @returns why this has tested nothing, or null
+ * @returns why the fault had no effect, or null
  */
-export async function restore(member: Member, copy: string, ways: Ways): Promise<string | null> {
-  const { cluster, clients, store, happened, fault } = ways;
+export async function restore(member: Member, copy: string, context: Context): Promise<string | null> {
+  const { cluster, clients, store, happened, fault } = context;
   const notBack = (why: string): string => {
     happened(`the copy of ${member.id} is not restored, since ${why}`);
     return `the copy of ${member.id} was not restored, since ${why}`;
   };
   let missed: string | null = null;
-  for (const deadline = clients.now + patient(RECOVERY_MS); await store.leader() !== member.id; await after(LOOK_MS)) {
+  for (const deadline = clients.now + patient(RECOVERY_MS); await store.leader() !== member.id; await after(POLL_MS)) {
     if (clients.now > deadline) return notBack('the node did not become the leader');
     await store.lead(member.id);
   }
   const written = async (count: number): Promise<boolean> => {
     const from = clients.now;
-    for (const deadline = from + patient(RECOVERY_MS); clients.since(from, 'write').length < count; await after(LOOK_MS)) if (clients.now > deadline) return false;
+    for (const deadline = from + patient(RECOVERY_MS); clients.since(from, 'write').length < count; await after(POLL_MS)) if (clients.now > deadline) return false;
     return true;
   };
-  // What it writes after the copy, it may write otherwise when it goes on from there.
+  // Let it write as leader after the copy, so that it could reuse these nonces once it is restored.
   await written(WRITES);
   await fault(`${member.id} killed, to restore its copy`, async () => {
     await cluster.kill(member);
@@ -53,12 +53,12 @@ export async function restore(member: Member, copy: string, ways: Ways): Promise
     rmSync(member.dir, { recursive: true });
     copyDirectory(copy, member.dir);
   }, async () => [await cluster.startNode(member)]);
-  return missed ?? (ways.snapshot ? await withoutSnapshot(member, ways) : null);
+  return missed ?? (context.snapshot ? await withoutSnapshot(member, context) : null);
 }
 
-/** Since it is back it has got no snapshot: it may catch up with entries that a compaction has left. @returns null: it has */
-async function withoutSnapshot({ id }: Member, { cluster: { file, printed }, clients }: Ways): Promise<string | null> {
-  for (const deadline = clients.now + patient(RECOVERY_MS); printed.found(id) === 0; await after(LOOK_MS)) {
+/** Waits for the node to log a snapshot install. @returns null if it does; otherwise why the fault had no effect */
+async function withoutSnapshot({ id }: Member, { cluster: { file, printed }, clients }: Context): Promise<string | null> {
+  for (const deadline = clients.now + patient(RECOVERY_MS); printed.found(id) === 0; await after(POLL_MS)) {
     if (clients.now > deadline) return `${id} has not printed "${file.snapshot_text}": it caught up without a snapshot, so "compact" has to remove more`;
   }
   return null;

@@ -1,4 +1,4 @@
-/** The steps of a timetable: what each is called, what it needs, and how a person does it by hand. */
+/** The kinds of steps in a rehearsal: how each is described to the user, and what it needs from the cluster file. */
 import { Draws } from '../../shared/faults/draws.js';
 import type { TimedStep } from '../../shared/faults/timetable.js';
 import { roundsOf, type ClusterFile } from '../config/schema.js';
@@ -6,26 +6,26 @@ import { needsRounds, stagesOf, type How } from './plans.js';
 
 export type Does = 'cutover' | 'kill' | 'freeze' | 'isolate' | 'slow' | 'rotate' | 'encrypt-storage' | 'compact' | 'join' | 'copy' | 'restore';
 export interface Step extends TimedStep<Does> {
-  /** How slow a link is: so many milliseconds there and back. */
+  /** The round-trip latency of a slow link, in milliseconds. */
   readonly by?: number;
-  /** The operator restarts the nodes in this way, and not round by round. */
+  /** A rollback or a faulty order of restarts, in place of the correct one. */
   readonly how?: How;
-  /** It comes when what the operator does before it is done. */
+  /** The step waits until the operator's earlier steps are done. */
   readonly inTurn?: true;
-  /** The node has to get a snapshot from the others then. */
+  /** The restored node must then receive a snapshot. */
   readonly snapshot?: true;
-  /** It comes after this round of restarts, and not after the last one. */
+  /** The step follows this round of restarts, rather than the last one. */
   readonly round?: number;
 }
 
-/** A leader comes back only then. */
+/** A fault on the leader lasts until another node leads. */
 const replaced = (to: string): string => to === 'leader' ? ', and until another node leads' : '';
 
-/** What each does, and what the cluster file has to declare for it. */
+/** The description of a kind of step, and the entry of the cluster file that it needs. */
 interface Kind {
   readonly text: (step: Step) => string;
   readonly needs?: keyof ClusterFile;
-  /** It comes when the requests and the steps of this kind before it are done. */
+  /** Such a step waits until the pending requests and the earlier steps with this flag are done. */
   readonly inTurn?: true;
 }
 
@@ -47,7 +47,7 @@ const who = (to: string): string => to === 'all' ? 'all nodes' : /^n\d$/.test(to
 
 export type Restarted = Pick<ClusterFile, 'restart' | 'downtime' | 'nodes'>;
 
-/** What an operator does wrong, or takes back. */
+/** The descriptions of the operator's rollbacks and mistakes. */
 const HOW_TEXTS: Readonly<Record<How, string>> = {
   'back-after-first': 'restart the first node with the new configuration, and then with the old one again',
   'back-after-last': 'restart all nodes with the new configuration, and then, round by round, with the old one again',
@@ -56,7 +56,10 @@ const HOW_TEXTS: Readonly<Record<How, string>> = {
   'node-left-out': 'restart all nodes but one with the new configuration',
 };
 
-/** The timetable for people. @param seed that of the run: it has decided which node or round was left out */
+/**
+ * Describes the steps, so that a user can repeat them by hand.
+ * @param seed the run's seed, which decides the node or round that is left out
+ */
 export const stepsText = (steps: readonly Step[], file: Restarted = {}, seed?: number): readonly string[] => steps.map((step) =>
   `${(step.at / 1000).toFixed(3).padStart(8)} s  ${step.after === undefined ? '' : step.round === undefined ? 'after the cutover: ' : `after round ${step.round}: `}${step.does === 'cutover' && file.restart !== undefined ? restartText(step, file, seed) : KINDS[step.does].text(step)}`);
 
@@ -73,15 +76,15 @@ function restartText({ how }: Step, file: Restarted, seed?: number): string {
   return rounds === 1 ? once : `${once}, in ${rounds} rounds`;
 }
 
-/** The entry that a cluster file lacks for some steps; null: it has all. */
+/** Returns the entry that these steps need and the cluster file lacks, or null. */
 export const lacks = (file: ClusterFile, steps: readonly Step[]): keyof ClusterFile | null =>
-  // A second operator, or one who leaves, needs a request that can be made alone.
+  // A repeated or cancelled request needs a "cutover" command; restarts alone cannot provide it.
   (file.cutover === undefined && (steps.filter(({ does }) => does === 'cutover').length > 1 || steps.some((step) => needsOwnClient(step))) ? 'cutover' : null)
   ?? (steps.some(({ how }) => how !== undefined && roundsOf(file).length < (needsRounds(how) ? 2 : 1)) ? 'restart' : null)
   ?? (steps.some(({ snapshot }) => snapshot === true) && file.snapshot_text === undefined ? 'snapshot_text' : null)
   ?? steps.map(({ does }) => KINDS[does].needs).find((name) => name !== undefined && file[name] === undefined) ?? (steps.some(({ to }) => to === 'leader' || to === 'follower') && file.leader === undefined ? 'leader' : null);
 
-/** Why these steps cannot be taken; null: they can. */
+/** Explains why the cluster file cannot run these steps, or returns null. */
 export function impossible(file: ClusterFile, steps: readonly Step[]): string | null {
   const entry = lacks(file, steps);
   return entry === null ? null : entry === 'restart' && file.restart !== undefined ? 'the cluster file has only one round in "restart"' : `the cluster file has no "${entry}"`;

@@ -1,4 +1,4 @@
-/** Takes the steps of a timetable: does them to processes, links and directories, and keeps which had an effect. */
+/** Executes the steps of a timetable on processes, links and directories, and records which of them had an effect. */
 import { setTimeout as after } from 'node:timers/promises';
 import { Draws } from '../../shared/faults/draws.js';
 import type { Clients } from '../clients/clients.js';
@@ -16,61 +16,61 @@ import { KINDS, needsLinks, needsOwnClient, type Does, type Step } from './steps
 import type { LoneClient, Store, Told } from '../clients/store-calls.js';
 import type { Span } from '../report/timeline.js';
 
-const LOOK_MS = 50;
-/** So soon the nodes say who leads, or the last one who did is hit. */
+const POLL_MS = 50;
+/** The timeout for asking who leads. After it, the fault hits the last known leader. */
 const LEADER_MS = 200;
-/** Slow links are fast again so soon after the last request was answered: what they are for is over. */
+/** Slow links end this long after the last cutover request was answered. */
 const SETTLED_MS = 3_000;
 
-interface StepWays {
+interface Context {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly store: Store;
   readonly answers: Answered[];
-  /** What was done to the cluster, when it is over. */
+  /** Receives the time span of each finished fault. */
   readonly faults: Span[];
   readonly happened: (what: string) => void;
-  /** Null: the cutover is requested. A run to compare has none, and waits for so many milliseconds instead. */
+  /** For a run without a cutover, the milliseconds to wait in its place; otherwise null. */
   readonly instead: number | null;
   readonly seed?: number;
-  /** Left out: the machine is never the reason. */
+  /** Without it, no failure is attributed to machine load. */
   readonly load?: Pick<Load, 'lost'>;
 }
 
-/** Steps of one kind: how many were taken, how many had an effect, and why the last one without an effect had none. */
+/** Counts the attempts and the effective steps of one kind. `missed` says why the last ineffective one was so. */
 interface Effect { readonly does: Does; hits: number; tries: number; missed: string | null }
 
 export class Steps {
-  readonly #ways: StepWays;
+  readonly #context: Context;
   /** The nodes whose directories were copied. */
   readonly #copied = new Map<Member, string>();
-  /** Requests for the cutover that are not answered yet, and the work of the operator, who does one thing after the other. */
+  /** The operator's pending requests, and the queue of steps that run one at a time. */
   readonly #requests = new Set<Promise<unknown>>();
   #operator: Promise<unknown> = Promise.resolve();
 
   readonly #restarts: Restarts;
-  /** The first request of the plan. */
+  /** The first cutover request of the timetable. */
   #first: Step | undefined;
   #slow = false;
-  /** Since then no link is slow. */
+  /** The time at which the last slow link ended; Infinity while one is slow. */
   #quietSince = 0;
   readonly #effects = new Map<string, Effect>();
   readonly #clients = new Map<Step, { readonly at: Member | null; readonly ask: LoneClient }>();
 
-  /** Nodes that could elect a leader, and did not. */
+  /** The faults after which a quorum elected no new leader. */
   readonly unled: string[] = [];
 
-  constructor(ways: StepWays) {
-    this.#ways = ways;
-    this.#restarts = new Restarts({ cluster: ways.cluster, happened: ways.happened, quietSince: () => this.#quietSince, now: () => ways.clients.now });
+  constructor(context: Context) {
+    this.#context = context;
+    this.#restarts = new Restarts({ cluster: context.cluster, happened: context.happened, quietSince: () => this.#quietSince, now: () => context.clients.now });
   }
 
-  /** A node did not come back from its restart; null: all did so far. */
+  /** The restart from which a node did not come back, or null. */
   get halt(): Halt | null {
     return this.#restarts.halt;
   }
 
-  /** A fault lasts. */
+  /** Is a fault in progress? */
   get busy(): boolean {
     return this.#restarts.faults > 0 || this.#quietSince === Infinity;
   }
@@ -80,17 +80,17 @@ export class Steps {
     return this.#restarts.rounds;
   }
 
-  /** What takes time before it can be done: clients of their own for some requests. */
+  /** Starts the separate clients that some requests need, ahead of time. */
   async prepare(steps: readonly Step[]): Promise<void> {
     this.#first = steps.find(({ does }) => does === 'cutover');
     this.#slow = steps.some(({ does }) => does === 'slow');
     await Promise.all(steps.filter(needsOwnClient).map(async (step) => {
       const at = this.#membersOf(step)[0] ?? null;
-      this.#clients.set(step, { at, ask: await this.#ways.store.loneClient(at) });
+      this.#clients.set(step, { at, ask: await this.#context.store.loneClient(at) });
     }));
   }
 
-  /** Why steps had no effect: a run in which nothing of a kind had any has not tested it, nor has one in which most key rotations failed. */
+  /** Explains each kind of step that went untested: none of its steps had an effect, or most key rotations failed. */
   get missed(): readonly string[] {
     return [...this.#effects.values()].flatMap(({ does, hits, tries, missed }) => missed !== null && (hits === 0 || (does === 'rotate' && 2 * hits < tries)) ? [tries === 1 ? missed : `${tries - hits} of ${tries} times: ${missed}`] : []);
   }
@@ -111,7 +111,7 @@ export class Steps {
     this.#requests.delete(work);
   }
 
-  /** @param missed why it had none; null: it had its effect */
+  /** Counts a step. @param missed why it had no effect, or null if it had one */
   #effect({ does, to }: Step, missed: string | null): void {
     const effect = this.#effects.get(`${does} ${to}`) ?? { does, hits: 0, tries: 0, missed: null };
     this.#effects.set(`${does} ${to}`, effect);
@@ -121,14 +121,14 @@ export class Steps {
   }
 
   async #take(step: Step): Promise<void> {
-    const { cluster, happened, store } = this.#ways;
+    const { cluster, happened, store } = this.#context;
     if (step.to === 'leader' || step.to === 'follower') {
-      // The leader may have changed since the last question.
+      // The leader may have changed since the last poll.
       const leader = await Promise.race([store.leader(), after(LEADER_MS, null, { ref: false })]);
       cluster.leader = cluster.member(leader ?? '') ?? cluster.leader;
     }
     const named = this.#membersOf(step);
-    // Who is down because of another fault comes back with that one. Its links can have faults all the same.
+    // A node that another fault has killed is restarted by that fault. Its links can still be cut or delayed.
     const members = needsLinks(step) ? named : named.filter(({ running }) => running !== null);
     const nobody = named.length === 0 ? 'the leader was unknown' : `${named.map(({ id }) => id).join(', ')} is down`;
     if (step.to !== '' && members.length === 0) {
@@ -169,7 +169,7 @@ export class Steps {
       case 'restore':
         for (const [member, copy] of this.#copied) {
           const fault: Fault = (what, begin, end) => this.#fault(what, { at: 0, does: 'restore', to: '', lasts: 0 }, [], begin, end);
-          this.#effect(step, await restore(member, copy, { ...this.#ways, fault, snapshot: step.snapshot === true }));
+          this.#effect(step, await restore(member, copy, { ...this.#context, fault, snapshot: step.snapshot === true }));
         }
         return;
       case 'join':
@@ -183,10 +183,10 @@ export class Steps {
   }
 
   async requestCutover(step?: Step): Promise<boolean> {
-    const { cluster: { file }, clients, answers, happened } = this.#ways;
+    const { cluster: { file }, clients, answers, happened } = this.#context;
     const lone = step && this.#clients.get(step);
     const before = answers.find((answer) => answer.done);
-    happened(this.#ways.instead !== null ? 'this run skips the cutover here' : file.restart !== undefined ? `the nodes are restarted, ${file.downtime === true ? 'all at once' : 'one after the other'}` : `the cutover is requested${lone?.at == null ? '' : ` at ${lone.at.id}`}`);
+    happened(this.#context.instead !== null ? 'this run skips the cutover here' : file.restart !== undefined ? `the nodes are restarted, ${file.downtime === true ? 'all at once' : 'one after the other'}` : `the cutover is requested${lone?.at == null ? '' : ` at ${lone.at.id}`}`);
     const start = clients.now;
     const { done, said } = await this.#cutOver(step);
     answers.push({ start, end: clients.now, done, said });
@@ -197,7 +197,7 @@ export class Steps {
   }
 
   async #cutOver(step?: Step): Promise<Told> {
-    const { cluster: { file, members }, store, instead, seed = 0 } = this.#ways;
+    const { cluster: { file, members }, store, instead, seed = 0 } = this.#context;
     if (instead !== null) return await after(instead, { done: true, said: 'this run has no cutover' });
     const rounds = roundsOf(file).length;
     const late = rounds === 0 ? null : await this.#restarts.all(step?.how && stagesOf(step.how, rounds, members.map(({ id }) => id), new Draws(seed, step.how)));
@@ -208,15 +208,20 @@ export class Steps {
   }
 
   #membersOf({ does, to }: Step): readonly Member[] {
-    const { cluster } = this.#ways;
+    const { cluster } = this.#context;
     if (to === 'all' || does === 'slow' || does === 'compact') return cluster.members;
     const one = to === 'leader' ? cluster.leader : to === 'follower' ? cluster.members.find((member) => member !== cluster.leader && member.running !== null) : cluster.member(to);
     return one == null ? [] : [one];
   }
 
-  /** @param hit the nodes that it is about @param end tells of each node that it starts whether it is ready again @returns why it has tested nothing, or null */
+  /**
+   * Runs a fault from `begin` to `end`.
+   * @param hit the affected nodes
+   * @param end resolves to whether each restarted node is ready
+   * @returns why the fault had no effect, or null
+   */
   async #fault(what: string, step: Step, hit: readonly Member[], begin: () => unknown, end: () => Promise<readonly boolean[]> | void): Promise<string | null> {
-    const { clients, faults, happened, answers, instead } = this.#ways;
+    const { clients, faults, happened, answers, instead } = this.#context;
     const from = clients.now;
     const done = answers.find((answer) => answer.done);
     happened(what);
@@ -224,32 +229,32 @@ export class Steps {
     if (step.does === 'slow') await this.#overSoon(from + step.lasts);
     else await after(step.lasts);
     const [leader] = hit;
-    const unled = step.to === 'leader' && leader !== undefined ? await notReplaced(leader, this.#ways, from) : null;
+    const unled = step.to === 'leader' && leader !== undefined ? await notReplaced(leader, this.#context, from) : null;
     if (unled !== null) happened(unled);
     const ready = await end() ?? [];
     happened(ready.includes(false) ? `not ready again: ${what}` : `over: ${what}`);
     faults.push({ what, from, until: clients.now });
-    // Two faults, slow links or a busy machine are an excuse.
-    if (unled !== null && this.#restarts.faults === 1 && !this.#slow && !this.#heldUp(from)) this.unled.push(`${what}: ${unled}`);
+    // A missing election is excused by a second fault, slow links or machine load.
+    if (unled !== null && this.#restarts.faults === 1 && !this.#slow && !this.#wasOverloaded(from)) this.unled.push(`${what}: ${unled}`);
     else if (unled !== null) return `${what}: ${unled}`;
     const within = step.after === undefined && this.#first !== undefined && step.at >= this.#first.at;
     return within && done !== undefined && instead === null ? `${what} ${((from - done.end) / 1000).toFixed(2)} s after the cutover had finished, not during it` : null;
   }
 
   async #overSoon(deadline: number): Promise<void> {
-    const { clients, answers, instead } = this.#ways;
+    const { clients, answers, instead } = this.#context;
     const settled = (): boolean => instead === null && this.#requests.size === 0 && (answers.at(-1)?.end ?? Infinity) + SETTLED_MS < clients.now;
-    while (clients.now < deadline && !settled()) await after(LOOK_MS);
+    while (clients.now < deadline && !settled()) await after(POLL_MS);
   }
 
-  /** Half of the time since then was lost to the machine. */
-  #heldUp(from: number): boolean {
-    const { clients: { now }, load } = this.#ways;
+  /** Was more than half of the time since `from` lost to machine load? */
+  #wasOverloaded(from: number): boolean {
+    const { clients: { now }, load } = this.#context;
     return load !== undefined && load.lost(from, now) * 2 > now - from;
   }
 
   async #command(step: Step, name: 'rotate' | 'encrypt_storage' | 'compact', member?: Member): Promise<void> {
-    const { cluster, store, happened } = this.#ways;
+    const { cluster, store, happened } = this.#context;
     const what = `"${name}"${member === undefined ? '' : ` at ${member.id}`}`;
     happened(what);
     const { done, said } = name === 'encrypt_storage' ? await store.encryptStorage() : await cluster.run(cluster.file[name] ?? '', member).then(({ code, output }) => ({ done: code === 0, said: tellingLine(output) }));
@@ -258,7 +263,7 @@ export class Steps {
   }
 
   async #join(step: Step): Promise<void> {
-    const { cluster, happened } = this.#ways;
+    const { cluster, happened } = this.#context;
     happened('a new node is started, and added');
     const { id, said } = await cluster.join();
     happened(said === null ? `${id} has joined` : `${id} has not joined: ${said}`);

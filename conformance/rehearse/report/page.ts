@@ -1,5 +1,5 @@
 /**
- * report.html of a rehearsal: one file that opens from a disk. Each run is a timeline, with a row for each thing that happens. It has no script.
+ * Renders report.html of a rehearsal: a single file without scripts, with a timeline for each run.
  *
  * All output of a store is escaped, so a browser shows it as text.
  */
@@ -58,13 +58,13 @@ const checkOf = ({ check, verdict, what }: Round['checks'][number]): string =>
 const lastLinesOf = ({ last_lines: all = [] }: Pick<Round, 'last_lines'>): readonly string[] => all.flatMap(({ of, lines }) =>
   lines.length === 0 ? [] : [`<p>The last lines of ${shown(of)}:</p>`, `<pre>${lines.map((line) => shown(line)).join('\n')}</pre>`]);
 
-/** The checks that decide the verdict. Beside a failed check, undecided ones only follow from it, and stay folded. */
+/** The checks that decide the verdict. If one has failed, the undecided ones are only consequences, and stay folded. */
 function decisive({ checks }: Round): Round['checks'] {
   const failed = checks.filter(({ verdict }) => verdict === 'failed');
   return failed.length > 0 ? failed : checks.filter(({ verdict, check }) => verdict === 'undecided' || check === 'fault');
 }
 
-/** The first of these checks, the advice, and what the processes printed. */
+/** Renders the first decisive check, the advice, and the output of the processes. */
 const failureOf = (round: Round): readonly string[] => [
   ...decisive(round).slice(0, 1).map(checkOf),
   ...round.advice === undefined ? [] : [`<p class="problem">${shown(round.advice)}</p>`],
@@ -72,7 +72,7 @@ const failureOf = (round: Round): readonly string[] => [
   ...round.quotes === undefined ? [] : ['<p>Output that the nodes do not print in normal operation:</p>', list(round.quotes)],
 ];
 
-/** What else is known of a run that has not passed. */
+/** Renders further evidence on a run that has not passed. */
 const causes = ({ verdict, finding, refusals = [], configurations, without_cutover: without }: Round): readonly string[] => verdict === 'conformant' ? [] : [
   ...configurations === undefined ? [] : [`<p>In the end, ${text(configurations)}.</p>`],
   ...without === undefined ? [] : [`<p>Without the cutover ${without.failed} of ${without.runs} runs failed.</p>`],
@@ -80,7 +80,7 @@ const causes = ({ verdict, finding, refusals = [], configurations, without_cutov
   ...refusals.length === 0 ? [] : ['<p>The most frequent errors of calls:</p>', list(refusals.map(({ what, times }) => `${count(times, 'time')}: ${what}`))],
 ];
 
-/** @param opensPage its failure stands at the top of the page already */
+/** @param opensPage its failure is already shown at the top of the page */
 function sectionOf(round: Round, timeline: Timeline | undefined, nth: number, opensPage: boolean): string {
   const { fault, seed, verdict, checks, events, again } = round;
   return [
@@ -105,7 +105,7 @@ const callLine = ({ does, value, start, end }: ClientCall): string =>
 
 function drawn({ clients: { calls, failed }, faults, requests, rounds = [], leaders, gap, firstError, until }: Timeline): string {
   const place = (ms: number): string => `${(100 * Math.min(Math.max(ms / until, 0), 1)).toFixed(2)}%`;
-  // Through all rows; out of sight where there is none.
+  // The position of a vertical line through all rows, or off screen if there is no such time.
   const line = (ms?: number): string => ms === undefined ? '-9px' : place(ms);
   const row = (name: string, track: string): string => `<div class="row"><span>${name}</span><div class="track">${track}</div></div>`;
   const bar = (kind: string, { what, from, until: to }: Span): string => `<i class="${kind}" style="left:${place(from)};width:${place(to - from)}">${text(what)}</i>`;
@@ -131,7 +131,7 @@ function drawn({ clients: { calls, failed }, faults, requests, rounds = [], lead
     ...faults.map((one) => row(shown(one.what), bar('fault', { ...one, what: '' }))),
     ...leaders.length === 0 ? [] : [row('Leader', leaders.map(({ at, what }, nth) => {
       const end = leaders[nth + 1]?.at ?? until;
-      // No name where there is no room for it.
+      // Omit the name if the bar is too short for it.
       return bar('leads', { what: end - at < 0.06 * until ? '' : what, from: at, until: end });
     }).join(''))],
     ...firstError === null ? [] : [row('First error', bar('error', { what: '', from: firstError.at, until: firstError.at }))],

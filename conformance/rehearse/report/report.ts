@@ -1,4 +1,4 @@
-/** What a rehearsal leaves behind: report.json, junit.xml and report.html. */
+/** The verdicts of a rehearsal, and its files: report.json, junit.xml and report.html. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newJunit } from '../../shared/junit-builder.js';
@@ -15,7 +15,7 @@ export function verdictOfChecks(checks: readonly Check[]): RehearsalVerdict {
   return has('failed') ? 'nonconformant' : has('undecided') ? 'undecided' : has('passed') ? 'conformant' : 'nothing-ran';
 }
 
-/** The verdict on all of them: the worst. */
+/** Returns the worst of several verdicts. */
 export function verdictOf(each: readonly RehearsalVerdict[]): RehearsalVerdict {
   return (['nonconformant', 'not-driven', 'undecided', 'conformant'] as const).find((verdict) => each.includes(verdict)) ?? 'nothing-ran';
 }
@@ -42,7 +42,7 @@ function junitOf({ name, problem, rounds, last_lines: lastLines, duration_ms: ms
       const text = [what, ...lastLinesText(ofRound), ...quotes, `again: ${again}`].join('\n');
       // Some CI systems show the attribute, and some the content of the element.
       if (verdict === 'failed') one.failure(text, verdict).stacktrace(text);
-      // The builder has no place for a reason in an element that is skipped.
+      // The builder cannot put a reason into a `skipped` element.
       else if (verdict !== 'passed') one.skipped().standardOutput(`${verdict}: ${what}`);
     }
   }

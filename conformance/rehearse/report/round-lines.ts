@@ -1,4 +1,4 @@
-/** What the terminal shows of a finished rehearsal. */
+/** The console output for a finished rehearsal. */
 import type { Rehearsal } from './schema.js';
 import { stepsText, type Restarted, type Step } from '../faults/steps.js';
 
@@ -28,7 +28,7 @@ export const lastLinesText = (all: Round['last_lines'] = []): readonly string[] 
 export const slownessText = ({ proxies_late_ms: late, nodes_waited_ms: waited }: NonNullable<Round['slowness']>): string =>
   `Load on this machine: proxies were up to ${late} ms late, and all threads of the nodes together waited ${(waited / 1000).toFixed(1)} s for a processor.`;
 
-/** Is it the cutover, and what does it take? */
+/** The closing lines of a failure: whether it needs the cutover, and how to reproduce it. */
 const lastLines = ({ steps, fewest, repeats, without_cutover: without, again, advice, seed }: Round, file: Restarted): readonly string[] => [
   ...without === undefined ? [] : [`  Without the cutover ${without.failed} of ${without.runs} runs failed${without.failed === 0 ? ', so the cutover is probably the cause.' : ', so the failure also occurs without it.'}`],
   ...advice !== undefined ? [`  ${advice}`] : [repeats === true ? '  It failed again. These steps reproduce it:' : repeats === false ? '  It did not fail again, so the cause is unknown. The steps were:' : '  The steps were:', ...stepsText((fewest ?? steps) as readonly Step[], file, seed)],

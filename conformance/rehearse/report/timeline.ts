@@ -1,4 +1,4 @@
-/** What the page of a rehearsal draws: when what happened, and when the first thing went wrong. */
+/** The data of the report's timeline: calls, faults, leaders, the longest write outage and the first error. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClientCall } from '../../shared/faults/history.js';
 import type { Clients } from '../clients/clients.js';
@@ -8,28 +8,28 @@ import type { Store } from '../clients/store-calls.js';
 export interface Span { readonly what: string; readonly from: number; readonly until: number }
 export interface Moment { readonly at: number; readonly what: string }
 
-/** A time without a confirmed write. @see longestGap */
-export interface Gap extends Span { /** Without the time in which a fault lasted. */ readonly ms: number }
+/** An interval without an acknowledged write. @see longestGap */
+export interface Gap extends Span { /** Its length, excluding the time during faults. */ readonly ms: number }
 
 export interface Timeline {
   readonly clients: Pick<Clients, 'calls' | 'failed'>;
   readonly faults: readonly Span[];
   /** Requests for the cutover. */
   readonly requests: readonly Span[];
-  /** Who leads from when on, as the store says. */
+  /** Each change of leader, as the store reports it. */
   readonly leaders: readonly Moment[];
-  /** Rounds of restarts; left out: the cutover is no change in rounds. */
+  /** The rounds of a rolling restart, if the change has any. */
   readonly rounds?: readonly Span[];
-  /** The longest time without a confirmed write around the cutover. */
+  /** The longest write outage around the cutover. */
   readonly gap: Gap | null;
-  /** With the calls that contradict each other, if it is about them. */
+  /** For a violation of linearizability, it includes the contradicting calls. */
   readonly firstError: Moment & { readonly calls?: readonly ClientCall[] } | null;
   readonly until: number;
 }
 
 const LOOK_MS = 500;
 
-/** Asks again and again who leads, and tells of each new leader. The result stops it, and returns what it has seen. */
+/** Polls for the leader, and reports each change. The returned function stops it, and returns the changes. */
 export function watchLeaders(store: Store, now: () => number, tell: (id: string) => void): () => Promise<readonly Moment[]> {
   const seen: Moment[] = [];
   let stops = false;
@@ -40,7 +40,7 @@ export function watchLeaders(store: Store, now: () => number, tell: (id: string)
       seen.push({ at: now(), what: leader });
       tell(leader);
     }
-    // A rehearsal that breaks off has no processes any more.
+    // A poll throws once an aborted rehearsal has killed its processes.
   })().catch(() => undefined);
   return async () => {
     stops = true;
@@ -49,7 +49,10 @@ export function watchLeaders(store: Store, now: () => number, tell: (id: string)
   };
 }
 
-/** The longest time in which no write was confirmed, up to the end of the outage. Time in which a fault lasts does not count. The clients have to write all the while. */
+/**
+ * Returns the longest interval without an acknowledged write, excluding the time during faults. The clients must have
+ * been writing throughout.
+ */
 export function longestGap(calls: readonly ClientCall[], from: number, until: number, faults: readonly Span[] = []): Gap | null {
   const ends = calls.flatMap(({ does, end }) => does === 'write' && end !== null && end >= from && end < until ? [end] : []).sort((left, right) => left - right);
   const gaps = [...ends, until].map((end, at): Gap => {
@@ -59,7 +62,7 @@ export function longestGap(calls: readonly ClientCall[], from: number, until: nu
   return from < until ? gaps.reduce((longest, gap) => gap.ms > longest.ms ? gap : longest) : null;
 }
 
-/** So much of a time belongs to any of these spans. */
+/** Returns how much of an interval these spans cover. */
 function overlap(spans: readonly Span[], from: number, until: number): number {
   let [sum, counted] = [0, from];
   for (const span of spans.toSorted((left, right) => left.from - right.from)) {

@@ -15,14 +15,14 @@ import { short, shortBeside } from '../invariants/watched.js';
 /** The first field that differs, by its path in the answer. */
 export interface Difference { readonly member: string; readonly expected: string; readonly got: string }
 
-/** What applying the log up to an index has given. */
+/** The result of applying the log up to an index on a fresh node. */
 export interface Twin {
   readonly state: StateMessage;
   /** The keys as the suite reads them in the log. They show a mistake that the twin makes too. */
   readonly keys: KeyHistory;
 }
 
-/** What a node's past allows it. */
+/** The differences that a node's history makes legitimate. */
 export interface Leeway {
   /** It has not replayed its log since a restart: its lease ceiling may be behind, and its files ahead. */
   readonly awaitsReplay: boolean;

@@ -18,9 +18,9 @@ export interface Broken extends Unexpected {
    * taken effect.
    */
   readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext' | 'acknowledgement' | 'false-success';
-  /** Of a wrong chain: it proves that the state machine lacks a payload. Any other only shows a differing state. */
+  /** For a wrong chain: it proves that the state machine lacks a payload, and not merely that the state differs. */
   readonly showsLoss?: boolean;
-  /** Of a registry that differs: the earlier state at the same index. */
+  /** For a differing registry: the earlier state at the same index. */
   readonly comparedWith?: StateMessage;
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */
   readonly since?: string | undefined;
