@@ -39,7 +39,7 @@ func openLog(dir string, key []byte, members []uint64) *replicaLog {
 		size, err = file.Seek(0, io.SeekCurrent)
 		check(err)
 	}
-	// A crash has cut the rest short, before anybody heard of it.
+	// Drop a torn last record. It was never acknowledged.
 	check(file.Truncate(size))
 	_, err = file.Seek(size, io.SeekStart)
 	check(err)
@@ -57,8 +57,8 @@ func (l *replicaLog) last() uint64 {
 	return index
 }
 
-// remember takes entries over, and finds the cutover entry among them. Every replica does this for itself, before the entry is committed: the next
-// leader has to encrypt what comes after it.
+// remember adds entries to the log in memory, and finds the cutover entry among them. Every replica does this before
+// the entry is committed, since the next leader must encrypt what follows it.
 func (l *replicaLog) remember(state raftpb.HardState, entries []raftpb.Entry) {
 	if !raft.IsEmptyHardState(state) {
 		check(l.SetHardState(state))
@@ -66,7 +66,7 @@ func (l *replicaLog) remember(state raftpb.HardState, entries []raftpb.Entry) {
 	check(l.Append(entries))
 	for _, entry := range entries {
 		if entry.Index <= l.cutover {
-			l.cutover = 0 // another leader has replaced it, and all after it
+			l.cutover = 0 // another leader has truncated the cutover entry
 		}
 		if l.cutover == 0 && string(entry.Data) == opCutover {
 			l.cutover = entry.Index
@@ -108,7 +108,8 @@ func place(index uint64) []byte {
 	return binary.BigEndian.AppendUint64(nil, index)
 }
 
-// save returns when state and entries are on the disk. Each record is a length, a checksum, and a message of Raft, since that has all the fields.
+// save writes the hard state and the entries, and fsyncs them. Each record is a length, a checksum, and a Raft message,
+// which has all the needed fields.
 func (l *replicaLog) save(state raftpb.HardState, entries []raftpb.Entry) {
 	if raft.IsEmptyHardState(state) && len(entries) == 0 {
 		return
@@ -122,7 +123,7 @@ func (l *replicaLog) save(state raftpb.HardState, entries []raftpb.Entry) {
 	check(l.file.Sync())
 }
 
-// read returns the next record; nil: there is no whole one.
+// read returns the next record, or nil if it is missing or torn.
 func (l *replicaLog) read() *raftpb.Message {
 	var head [8]byte
 	if _, err := io.ReadFull(l.file, head[:]); err != nil {

@@ -4,8 +4,8 @@
 //	go-store -id n1 -listen 127.0.0.1:7001 -dir data/n1 -key key n2=127.0.0.1:7002 n3=127.0.0.1:7003
 //
 //	PUT  /keys/NAME   stores the body          GET /keys/NAME   returns the value; 404: there is none
-//	POST /cutover     encrypts later entries   GET /leader      returns the id of the leader; n0: nobody knows
-//	PUT  /leader/ID   hands the leadership over
+//	POST /cutover     encrypts later entries   GET /leader      returns the id of the leader; n0: unknown
+//	PUT  /leader/ID   transfers leadership
 //
 // This file has the protocol. store.go has the replica, log.go the log with the cutover and the cipher.
 package main
@@ -46,7 +46,7 @@ func main() {
 	s := openStore(id, openLog(*dir, key, members), peers)
 	go s.run()
 
-	// onLeader answers a call on the leader. Every other node passes it on, once.
+	// onLeader serves a call on the leader. A follower forwards it, once.
 	onLeader := func(call string, handle func(r *http.Request) (status int, text string)) {
 		http.HandleFunc(call, func(w http.ResponseWriter, r *http.Request) {
 			if leader := s.leader(); leader == id {
@@ -87,13 +87,13 @@ func main() {
 	log.Fatal(http.ListenAndServe(*listen, nil))
 }
 
-// numberOf returns what Raft calls a node; 0 is nobody.
+// numberOf returns the Raft id of a node, or 0 for none.
 func numberOf(id string) uint64 {
 	number, _ := strconv.ParseUint(strings.TrimPrefix(id, "n"), 10, 64)
 	return number
 }
 
-// sendAll sends messages to a peer in the body of one long request, and begins another when that breaks. Raft repeats what is lost.
+// sendAll streams messages to a peer in one long request, and reconnects if that breaks. Raft resends lost messages.
 func sendAll(address string, messages <-chan raftpb.Message) {
 	for {
 		body, writer := io.Pipe()
@@ -108,7 +108,7 @@ func sendAll(address string, messages <-chan raftpb.Message) {
 	}
 }
 
-// check ends the process: a node that cannot trust its files must not go on.
+// check exits on an error: a node that cannot trust its files must not continue.
 func check(err error) {
 	if err != nil {
 		log.Fatal(err)

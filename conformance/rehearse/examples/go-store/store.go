@@ -17,7 +17,7 @@ const (
 	opCutover = "C" // nothing more
 )
 
-// store is one replica. Only the goroutine in run touches what is in it.
+// store is one replica. Only the goroutine in run accesses its fields.
 type store struct {
 	raft    *raft.RawNode
 	log     *replicaLog
@@ -47,7 +47,8 @@ func openStore(id uint64, log *replicaLog, peers map[uint64]chan raftpb.Message)
 	return &store{raft: node, log: log, peers: peers, values: map[string]string{}, calls: make(chan func()), waiting: map[uint64]caller{}}
 }
 
-// run does one thing at a time, with all that comes of it. So whoever proposes an entry knows its index: the next one of the log.
+// run is the event loop, which handles each Ready before the next event. So a proposer knows its entry's index: the
+// next one in the log.
 func (s *store) run() {
 	for tick := time.Tick(100 * time.Millisecond); ; {
 		select {
@@ -58,7 +59,7 @@ func (s *store) run() {
 		}
 		for s.raft.HasReady() {
 			ready := s.raft.Ready()
-			s.log.save(ready.HardState, ready.Entries) // first, since the messages speak of them
+			s.log.save(ready.HardState, ready.Entries) // before the messages, which acknowledge them
 			for _, message := range ready.Messages {
 				select {
 				case s.peers[message.To] <- message:
