@@ -70,10 +70,10 @@ export const publishedSchemas = (): ReadonlyMap<string, object> => new Map([
   ...safetySchemas(),
   ...Object.values(formats).map(formatSchema),
   published('vectors', vectorFile, 'input', 'Published vector file'),
-  published('golden', goldenVectors, 'input', 'Golden file: a recording before it is sorted'),
+  published('golden', goldenVectors, 'input', 'Golden file: a raw recording'),
   published('scenario', scenario, 'input', 'Scenario'),
   published('report', report, 'output', 'report.json'),
   published('events', events, 'output', 'One line of events.ndjson'),
   published('transcript', transcriptLine, 'output', 'One line of the transcript of a failing case'),
-  published('tlc-result', tlcResult, 'output', 'What a run of TLC came to'),
+  published('tlc-result', tlcResult, 'output', 'The result of a run of TLC'),
 ]);

@@ -91,7 +91,7 @@ export async function checkAll(
   }));
   return planned.flatMap(({ name }) => checked.get(name) ?? []).map((one) => {
     const idle = one.configuration.name === `${one.configuration.model}/repaired` && planned.length > 1 ? neverTaken(one.configuration.model, [...checked.values()]) : [];
-    return one.problem === null && idle.length > 0 ? { ...one, problem: `no whole design comes to this: ${idle.join(', ')}` } : one;
+    return one.problem === null && idle.length > 0 ? { ...one, problem: `no complete design takes these actions or branches: ${idle.join(', ')}` } : one;
   });
 }
 

@@ -18,6 +18,6 @@ export function packageRoot(): string {
 export function packageVersion(): string {
   if (known !== undefined) return known;
   const { version } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { readonly version?: unknown };
-  if (typeof version !== 'string') throw new Error('package.json: a version was expected, and there is none');
+  if (typeof version !== 'string') throw new Error('package.json: expected a version, got none');
   return known = version;
 }

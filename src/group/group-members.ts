@@ -75,7 +75,7 @@ export async function changeMember(parts: MemberWays, change: GroupChange, raftI
     const answer = await parts.join({ raftId, fullNodeId: id, learner: change === 'add' });
     if (answer.is === 'refusal') {
       throw answer.refusal ?? new Refusal('call-expired', {
-        clause: CLAUSE, field: 'rows of the member', expected: 'ones that are applied', got: 'nobody knows',
+        clause: CLAUSE, field: 'rows of the member', expected: 'ones that are applied', got: 'an unknown outcome',
       });
     }
   }

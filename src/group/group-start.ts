@@ -25,7 +25,7 @@ export async function firstMembers(
   if (replica.last === 0n) return await joins?.() ?? withVoters(voters);
   // A log without a stored membership was written by a single node, which stays the only voter.
   if (voters.length > 1) {
-    log?.('this directory has the log of a node that was alone, and goes on so; '
+    log?.('this directory has the log of a single node, which stays the only voter; '
       + 'others join it with --join and "admin add-member"');
   }
   return withVoters([raftId]);
@@ -47,7 +47,7 @@ const LOST_ENTRIES = /to_commit \d+ is out of range/;
 export const notGoingOn = (panicMessage: string, error: unknown): Refusal => {
   if (LOST_ENTRIES.test(panicMessage)) return withRemedy(confirmedAndLost());
   return new Refusal('replica-halted', {
-    clause: 'base/halted-replica', field: 'raft core', expected: 'one that goes on',
+    clause: 'base/halted-replica', field: 'raft core', expected: 'no panic',
     got: panicMessage === '' && error instanceof Error ? error.message : panicMessage,
   });
 };

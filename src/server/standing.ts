@@ -31,5 +31,5 @@ export function whyNotHere(node: GroupNode, others: Whereabouts): string {
 /** Lists the other members, as far as a removed node knows them. */
 export function remaining({ name, members: { members } }: Pick<GroupNode, 'name' | 'members'>): string {
   const others = members.flatMap(({ raftId }) => raftId === name ? [] : [raftId]);
-  return others.length === 0 ? 'nobody else is known' : `its other members: ${others.join(', ')}`;
+  return others.length === 0 ? 'no other member is known' : `its other members: ${others.join(', ')}`;
 }

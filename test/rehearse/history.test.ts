@@ -57,7 +57,7 @@ test('a lost write, a value of nobody, and a value from later are named', (t) =>
   t.is(why(write('a', 1, 2), write('b', 3, 4), read('b', 5, 6)), undefined);
   t.is(why(write('a', 1, 2), read(null, 3, 4)), 'nothing and a cannot be linearized: each would have to precede the other');
   t.is(why(write('a', 1, 2), write('b', 3, 4), read('a', 5, 6)), 'a and b cannot be linearized: each would have to precede the other');
-  t.is(why(read('a', 1, 2)), 'a was read, and nobody wrote it');
+  t.is(why(read('a', 1, 2)), 'a was read, but never written');
   t.is(why(read('a', 1, 2), write('a', 3, 4)), 'a was read before it was written');
   // It is not known when the first write took effect, if it did.
   t.is(why(write('a', 1, null), write('b', 3, 4), read('b', 5, 6), read('a', 7, 8)), undefined);

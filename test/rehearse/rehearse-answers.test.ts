@@ -29,14 +29,14 @@ test('each kind of wrong answer has its name, its key and its times', (t) => {
   t.regex(said(A, B, read('a', 5, 6), read('b', 7, 8), read('a', 9, 10)) ?? '', /^an older value came back, and stayed: k had a at 10/);
   // It is not known which of the two writes came last, and both cannot have come last.
   t.is(said(write('a', 1, 9), write('b', 1, 9), read('a', 2, 3), read('b', 4, 5), read('a', 6, 7)), 'a stale read: k had a at 3, then b at 5, then a at 7');
-  t.is(said(read('x', 1, 2)), 'the history of k is inconsistent: x was read, and nobody wrote it');
+  t.is(said(read('x', 1, 2)), 'the history of k is inconsistent: x was read, but never written');
 });
 
 test('a store whose reads may be stale is forgiven an old value, and not one that is left in the end', (t) => {
   const saidOf = (...calls: readonly ClientCall[]): string | undefined => said(...forgiven(calls, 20));
   t.is(saidOf(A, B, read('a', 5, 6), read(null, 7, 8), read('b', 21, 22)), undefined);
   t.regex(saidOf(A, B, read('a', 21, 22)) ?? '', /^an older value came back, and stayed/);
-  t.regex(saidOf(A, B, read('x', 5, 6)) ?? '', /nobody wrote it/);
+  t.regex(saidOf(A, B, read('x', 5, 6)) ?? '', /never written/);
 });
 
 test('keys that were written once are read by their values: who is late is stale, and who has lost some is told how many', async (t) => {

@@ -69,7 +69,7 @@ function judgeKey(calls: readonly ClientCall[]): Omit<Unexplained, 'key'> | null
     const reads = ofValue.filter(({ does }) => does === 'read');
     const [write] = writes;
     if (writes.length > 1) throw new RangeError(`the value ${value} was written twice: a history can be judged only where each write has a value of its own`);
-    if (value !== null && write === undefined) return { why: `${value} was read, and nobody wrote it`, calls: reads };
+    if (value !== null && write === undefined) return { why: `${value} was read, but never written`, calls: reads };
     const early = reads.find(({ end }) => write !== undefined && end !== null && end < write.start);
     if (early !== undefined) return { why: `${value} was read before it was written`, calls: ofValue };
     // A write with an unknown outcome that no read returned may never have happened, so it constrains nothing.
