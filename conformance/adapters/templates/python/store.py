@@ -17,7 +17,7 @@ class MyStore:
             self._kept = {"applied": 0, "log": []}
 
     def append(self, entries):
-        """Puts the entries into your log, durably, in the place of all from the index of the first one on."""
+        """Truncates your log from the index of the first entry, and appends the entries durably."""
         self._kept["log"][entries[0].index - 1:] = [[entry.type, entry.data.hex()] for entry in entries]
         self._save()
 
@@ -28,7 +28,7 @@ class MyStore:
         replica has to halt.
         """
         kind, data = self._kept["log"][index - 1]
-        # The payload stands behind a version and an id of eight bytes. Above the cutover it is encrypted.
+        # The payload follows a version byte and an 8-byte proposal id. After the cutover it is encrypted.
         if kind == "normal" and data.startswith("01") and len(data) >= 18:
             give(bytes.fromhex(data[18:]))
         self._kept["applied"] = index

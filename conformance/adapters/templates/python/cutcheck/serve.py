@@ -1,7 +1,7 @@
-"""The loop of the adapter: requests of cutcheck on stdin, replies on stdout, one JSON object on each line.
+"""The adapter's main loop: it reads requests from stdin and writes replies to stdout, one JSON object per line.
 
-A handler returns the members of `ok`. What it raises becomes another outcome: `Refused`, `Halted`, `Unknown` and
-`Unsupported` those of their names, and everything else a `fault`, which always fails the check.
+A handler returns the fields of an `ok` reply. If it raises `Refused`, `Halted`, `Unknown` or `Unsupported`, the reply
+is the outcome of that name. Any other error becomes a `fault`, which always fails the check.
 """
 import json
 import os
@@ -12,7 +12,7 @@ import traceback
 
 
 class Refused(Exception):
-    """The node says no, and nothing happened: a correct answer. The cause comes first, then the errors around it."""
+    """The node refused the request, which had no effect. The reasons begin with the innermost cause."""
 
     def __init__(self, *reasons):
         super().__init__(", ".join(reasons))
@@ -20,7 +20,7 @@ class Refused(Exception):
 
 
 class Halted(Refused):
-    """The node stopped before the entry at this index. `results` are those of the entries before it."""
+    """The node halted before the entry at this index. `results` are those of the earlier entries."""
 
     def __init__(self, reasons, index, results):
         super().__init__(*reasons)
@@ -33,11 +33,11 @@ class Unknown(Exception):
 
 
 class Unsupported(Exception):
-    """The store does not do this."""
+    """The store does not implement this operation."""
 
 
 def reasons_of(error, reasons):
-    """The reasons of an error and of its causes, the innermost first; none when the table has none of them. A `Refused` names its own."""
+    """Returns the reasons of an error and its causes, the innermost first. A `Refused` carries its own reasons."""
     found = []
     while error is not None:
         if isinstance(error, Refused):
@@ -64,7 +64,7 @@ WIDE = {
 
 
 def written(value, name=None):
-    """As the protocol writes it: bytes as hex, integers of 64 bits as text."""
+    """Converts a value for the protocol, which writes bytes as hex, and 64-bit integers as decimal text."""
     if isinstance(value, (bytes, bytearray)):
         return value.hex()
     if isinstance(value, dict):
@@ -121,7 +121,7 @@ def _exit_with_trace(failure):
 def serve(handlers):
     """Serves until cutcheck says `bye`. What your store prints goes to stderr, since stdout belongs to the protocol."""
     replies = os.fdopen(os.dup(1), "w", newline="\n")
-    # The descriptor, so that it also holds for libraries in C, child processes, and loggers that have kept the old stdout.
+    # Redirect the descriptor, to catch C libraries, child processes, and loggers that have kept the old stdout.
     os.dup2(2, 1)
     sys.stdout.flush()
     sys.stdout = sys.stderr
