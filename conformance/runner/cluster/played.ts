@@ -48,12 +48,10 @@ export type Done = Omit<Moment, 'step' | 'node' | 'states'> & { readonly states?
 /** What a step can say about the verdicts on its checks. */
 export interface StepRemarks {
   readonly noVerdict?: NoVerdict<'pass' | 'check'> | undefined;
-  readonly inconclusive?: string;
   /** What went wrong in a race, in place of the difference that a failing check would print. */
   readonly race?: NonNullable<Failure['race']> & { readonly expected: string; readonly got: string };
   /** Of a forced race: the remarks for a check of its restarts, in place of these. */
   readonly afterRestart?: StepRemarks;
-  readonly unjudged?: string;
   /** Of an audit: the field that differs, in place of the same. */
   readonly difference?: { readonly member: string; readonly expected: string; readonly got: string };
 }
@@ -61,7 +59,6 @@ export interface StepRemarks {
 /** The result of a step: the outcome that the checks see, and its parts. */
 export type Performed = Exclude<Told, { readonly outcome: Outcome }>
   | StepRemarks & { readonly outcome: Outcome; readonly parts: readonly Done[] }
-  | { readonly impossible: string }
   | { readonly noVerdict: NoVerdict<'step' | 'play'> };
 
 /** How a scenario went. */

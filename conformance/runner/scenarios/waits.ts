@@ -6,8 +6,6 @@ import type { Outcome } from '../../suite/scenarios/match.js';
 import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
 import { reasonsOf } from '../cluster/nodes.js';
 
-export const IN_ORDER = 'its situation did not arise: the store proposes in order, so no call overtakes another';
-
 /** By kit, how to give a slow call more time. */
 const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
   ['TypeScript kit', 'raise "graceMs" or "quietMs"'],
