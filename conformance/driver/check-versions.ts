@@ -58,3 +58,6 @@ export const UNVERIFIED_RESTORE_SINCE = '0.15.0';
 
 /** I11 forbids a cutover call to report success with an index at which no cutover has taken effect. */
 export const FALSE_SUCCESS_SINCE = '0.16.0';
+
+/** A list says if `--strace` could not judge the fsyncs of a role. */
+export const UNJUDGED_SYNCS_SINCE = '0.17.0';

@@ -95,15 +95,18 @@ test('a renamed file vouches for no smaller write in place, unless the role leav
   t.deepEqual(SYNC_RULES.log.judge(request, 'keys/ring'), []);
 });
 
-for (const [title, lines, expected] of [
+for (const [title, lines, expected, earlier = []] of [
   ['an unsynced hint', [write('hint'), MSYNC], /^not judged$/],
   ['an unsynced hint, and no msync', [write('hint')], /before keys\/hint was synced$/],
   ['a write to it after the msync', [MSYNC, write('map')], /before keys\/map was synced$/],
   ['a rename without the directory', [write('hint'), MSYNC, ...REPLACE], DIRECTORY],
   ['a rename of an unsynced file', [MSYNC, write('new'), RENAME, SYNC_DIRECTORY], UNSYNCED],
+  ['a write after an earlier rename without the directory', [write('ring'), MSYNC], UNSYNCED, REPLACE],
+  ['a write after an earlier durable rename', [write('ring'), MSYNC], /^not judged$/, [...REPLACE, SYNC_DIRECTORY]],
 ] as const) {
   test(`a mapped log under strace: ${title}`, (t) => {
-    const request = { op: 'append', directory: '/n1', calls: callsIn([mmap('keys/map'), ...lines]), addsEntries: true };
+    const calls = callsIn([...earlier, mmap('keys/map'), ...lines]).slice(callsIn(earlier).length);
+    const request = { op: 'append', directory: '/n1', calls, addsEntries: true };
     for (const files of ['keys/*', 'keys/{map,hint,ring}']) {
       t.regex(SYNC_RULES.log.judge(request, files)?.join() ?? 'not judged', expected);
     }

@@ -1,5 +1,6 @@
 /** Durability on real files: a store that never syncs is found out by its system calls, where the system lets the suite look. */
 import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { UsageError } from '../../spec/common/errors.js';
@@ -8,7 +9,7 @@ import { run } from '../../conformance/runner/run.js';
 import { TracedSyncs } from '../../conformance/driver/process/traced-syncs.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { runCommand } from '../support/judge.js';
-import { program } from '../support/stores.js';
+import { home, program } from '../support/stores.js';
 import { withStrace } from '../support/strace.js';
 import { SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
 
@@ -93,6 +94,28 @@ withStrace('some synced writes give no pass to unsynced ones beside an msynced f
   const { stdout } = await runCommand(store, [], ['cutover/recorded/*', 'cutover/stale-key/*'], '--strace');
   t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*fsyncs of the log/);
 });
+
+const listOf = (version: string, ...lines: string[]) => [`# Recorded with cutcheck ${version}`, ...lines].join('\n');
+const ALL_RAN = listOf('0.17.0', '#not-run');
+const CUTOVERS = ['cutover/recorded/*', 'cutover/stale-key/*'];
+
+for (const [title, list, flag, selection, lapsed] of [
+  // That store stops syncing its sidecar too.
+  ['of the log fails a list', `${ALL_RAN}\nsyncs/sidecar`, '--mapped-index', CUTOVERS, ['before-the-answer']],
+  ['of the sidecar fails a list', ALL_RAN, '--other-sidecar', CUTOVERS, ['sidecar']],
+  ['passes a list that names it', listOf('0.17.0', '#not-run syncs/sidecar'), '--other-sidecar', CUTOVERS, []],
+  ['passes a list of 0.16.0', listOf('0.16.0', '#not-run'), '--other-sidecar', CUTOVERS, []],
+  ['passes if the selection does not write its role', ALL_RAN, '--other-sidecar', ['disk/log/*'], []],
+] as const) {
+  withStrace(`an unjudged fsync check ${title}`, async (t) => {
+    const file = join(home, 'known.txt');
+    writeFileSync(file, list);
+    const store = program(process.execPath, adapter, '--sync', flag);
+    const { code, stdout } = await runCommand(store, [], selection, '--strace', '--baseline', file);
+    t.deepEqual(stdout.match(/(?<=^new failure: syncs\/)\S+(?= \(no longer run)/gm) ?? [], [...lapsed]);
+    t.is(code, lapsed.length);
+  });
+}
 
 withStrace('a trace that was cut off gives no verdict', async (t) => {
   // The parent of the adapter is strace, and the argument after its -o is the trace.

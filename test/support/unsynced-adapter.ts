@@ -2,6 +2,7 @@
  * The reference on real files, which never asks the disk to sync. With `--sync` it does, but `--except=PATTERN` drops
  * the fsync of each path that matches. `--side-file` also writes a file of the log in each append, without an fsync.
  * `--mapped-index` msyncs a file of the log in each append, and syncs only until the second `open`.
+ * `--other-sidecar` declares a sidecar that it never writes, as a store with mmap seems to.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -29,7 +30,8 @@ await serve({
   ...adapter,
   hello: async (args) => {
     const declared = await adapter.hello(args);
-    return { ...declared, caps: declared.caps?.filter((name) => name !== 'disk.virtual' && name !== 'disk.faults') ?? [] };
+    const files = { ...declared.files, ...process.argv.includes('--other-sidecar') && { sidecar: 'other' } };
+    return { ...declared, files, caps: declared.caps?.filter((name) => name !== 'disk.virtual' && name !== 'disk.faults') ?? [] };
   },
   operations: {
     ...adapter.operations,

@@ -1,6 +1,7 @@
 /** The checks that only a run with `--strace` has: one for the log, and one for the sidecar. */
 import type { HelloReply } from '../../protocol/messages.js';
 import type { EventOf, PlannedCheck } from '../events.js';
+import type { SyncedRole } from './sync-rules.js';
 import type { TracedSyncs } from './traced-syncs.js';
 
 export const SYNC_CHECKS = [
@@ -30,10 +31,15 @@ export function planSyncChecks(hello: HelloReply): { checks: PlannedCheck[]; not
   };
 }
 
-interface SyncResults { readonly verdicts: EventOf<'verdict'>[]; readonly unsyncedFiles: string[] }
+interface SyncResults {
+  readonly verdicts: EventOf<'verdict'>[];
+  readonly unsyncedFiles: string[];
+  /** The checks without a verdict whose role the run has written. */
+  readonly unjudged: string[];
+}
 
 /** Call it once the processes of the adapter have ended. A check without evidence gets no verdict. */
-export function syncResults(traced: TracedSyncs, hello: HelloReply): SyncResults {
+export function syncResults(traced: TracedSyncs, hello: HelloReply, written: ReadonlySet<SyncedRole>): SyncResults {
   const seen = SYNC_CHECKS.filter(({ role }) => hasRealFiles(hello, role))
     .map((check) => ({ ...check, ...traced.seen(hello.files[check.role] ?? '', check.role) }));
   // A store may fsync only some of its writes, so the judged answers vouch for no other.
@@ -45,5 +51,6 @@ export function syncResults(traced: TracedSyncs, hello: HelloReply): SyncResults
     const answer = { result: 'broken', reasons: [] };
     return { ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer, scenario } };
   });
-  return { verdicts, unsyncedFiles: seen.flatMap(({ unsynced }) => unsynced) };
+  const unjudged = seen.filter((one) => !judged.includes(one) && written.has(one.role)).map(({ id }) => id);
+  return { verdicts, unsyncedFiles: seen.flatMap(({ unsynced }) => unsynced), unjudged };
 }
