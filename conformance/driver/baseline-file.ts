@@ -137,6 +137,18 @@ export function withLinesOfCases(file: BaselineFile): BaselineFile {
   return { ...file, lines };
 }
 
+/** The list without its failures in random histories. A check that has no other failure loses its own line too. */
+export function withoutHistories(file: BaselineFile): BaselineFile {
+  const cases = file.lines.flatMap(({ ofCase }) => ofCase ?? []);
+  const isOfHistories = ({ check, fails }: KnownFailure): boolean => {
+    const own = cases.filter((one) => one.check === check);
+    return own.length === 0 ? fails.startsWith(ONLY.drawn) : own.every((one) => one.case.startsWith(DRAWN));
+  };
+  const lines = file.lines.filter(({ known, ofCase }) =>
+    known === null ? ofCase?.case.startsWith(DRAWN) !== true : !isOfHistories(known));
+  return { ...file, lines };
+}
+
 /** The version of the suite that has recorded the list, if it says so. */
 export const versionOf = ({ lines }: BaselineFile): string | undefined =>
   lines.map(({ text }) => STAMP.exec(text)?.[1]).find((version) => version !== undefined);

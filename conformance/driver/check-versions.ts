@@ -61,3 +61,6 @@ export const FALSE_SUCCESS_SINCE = '0.16.0';
 
 /** A list says if `--strace` could not judge the fsyncs of a role. */
 export const UNJUDGED_SYNCS_SINCE = '0.17.0';
+
+/** A seed gives the random history that it gives today. */
+export const HISTORIES_SINCE = '0.17.0';

@@ -4,10 +4,11 @@ import type { KnownList } from './guarded.js';
 import type { Compared } from '../../driver/known-failures.js';
 import {
   baselineText, dataRacesIn, hasPreemptions, knownIn, notRunIn, repairsIn, stamped, versionOf, withDataRace,
-  withLinesOfCases, withNotRun, withPreemptions, withProblems, withRepairs, writeBaselineText, type BaselineFile,
+  withLinesOfCases, withNotRun, withoutHistories, withPreemptions, withProblems, withRepairs, writeBaselineText,
+  type BaselineFile,
 } from '../../driver/baseline-file.js';
 import type { ListedCause } from '../../driver/cause-groups.js';
-import { UNSTAMPED } from '../../driver/check-versions.js';
+import { HISTORIES_SINCE, UNSTAMPED } from '../../driver/check-versions.js';
 import type { PlannedCheck } from '../../driver/events.js';
 import type { Report } from '../../driver/report-schema.js';
 import { isOlder } from '../../shared/versions.js';
@@ -15,12 +16,17 @@ import { isOlder } from '../../shared/versions.js';
 /** A run that records judges everything that the recorded list will cover. */
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {
   const races = dataRacesIn(file);
-  const known = knownIn(records ? withLinesOfCases(file) : file);
+  const current = withoutOlderHistories(file);
+  const known = knownIn(records ? withLinesOfCases(current) : current);
   const list = { file: file.path, known, ...races.length > 0 && { data_races: races } };
   if (records) return { ...list, records, repairs: 'all', version: packageVersion() };
   const preemptions = hasPreemptions(file) && { preemptions: true as const };
   return { ...list, repairs: repairsIn(file), not_run: notRunIn(file), version: versionOf(file), ...preemptions };
 }
+
+/** The seeds of an older list gave other histories, so its lines would hide unrelated failures. */
+const withoutOlderHistories = (file: BaselineFile): BaselineFile =>
+  isOlder(versionOf(file) ?? UNSTAMPED, HISTORIES_SINCE) ? withoutHistories(file) : file;
 
 interface Coverage {
   readonly sent: readonly PlannedCheck[];
@@ -38,7 +44,7 @@ export function recordRun(
   // A part of the suite must not make an older list demand the repairs that it has left out.
   const testedRepairs = sent.filter(({ row, implied }) => row === 'repairs' && implied !== true).map(({ id }) => id);
   const repairs = isWhole || file.source === null ? 'all' : testedRepairs;
-  let list = withLinesOfCases(file);
+  let list = withLinesOfCases(withoutOlderHistories(file));
   if (report.profile === 'proposal') list = withRepairs(list, repairs);
   // A selection cannot say which of the other checks would run.
   const notRunBefore = notRunIn(file);

@@ -1,5 +1,6 @@
 /** Which failures the version that recorded a list could not have found. Pure. */
-import { isAdapterCheck, type Failure, type PlannedCheck } from '../../driver/events.js';
+import { HISTORIES_SINCE } from '../../driver/check-versions.js';
+import { DRAWN, isAdapterCheck, type Failure, type PlannedCheck } from '../../driver/events.js';
 import { compareVersions } from '../../shared/versions.js';
 import { scenarioOf } from '../plan/rerun.js';
 import { filePointSince } from './file-points.js';
@@ -39,6 +40,7 @@ export function failureAges({ run: { baseline }, plan, scenarios }: Tally): Fail
 
   return (check, { id, failure }) => {
     if (failure === undefined) return undefined;
+    if (id.startsWith(DRAWN) && isNewer(HISTORIES_SINCE)) return HISTORIES_SINCE;
     const scenario = scenarioOf(id);
     const versions = [check.since, ofScenarios.get(scenario), failure.since, stricterSince(check.id, scenario)];
     return [...versions, ofAdapterError(check, id, failure)].find(isNewer) ?? ofProblems(check, failure);
