@@ -32,6 +32,8 @@ export interface Moment {
   readonly proposed: string | null;
   /** Of a restore of the log or the state that copied nothing: the role and its pattern, in words. */
   readonly emptyRestore?: string;
+  /** Of `capability`: the members that gave no report. */
+  readonly silent?: readonly string[];
   /** The schedules that the step has forced. */
   readonly schedules?: ScheduleCounts;
   /** The leader has put the step's request off. A `commit` or `apply` with this field is the suite's addition. */

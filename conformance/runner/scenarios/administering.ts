@@ -15,7 +15,7 @@ import type { AdminOp, Pattern, Step } from '../../suite/scenarios/schema.js';
 import { neverCame, type Cluster } from '../cluster/cluster.js';
 import type { Names } from './leading.js';
 import type { Stop, Told } from '../cluster/nodes.js';
-import type { Performed } from '../cluster/played.js';
+import type { Done, Performed } from '../cluster/played.js';
 import { noVerdict } from '../excuses/no-verdict.js';
 import { withZeroValues } from './response-fields.js';
 
@@ -59,18 +59,19 @@ export class Administering {
   async perform(step: AdminStep): Promise<Performed> {
     const before = this.#cluster.book.log(step.on).entries;
     const cancelsQueued = step.op === 'admin.expire' && this.#queued.has(step.call);
-    const told = await this.#answerOwnProbe(step, await this.#do(step));
+    const done = await this.#do(step);
+    const told = await this.#answerOwnProbe(step, done);
     if (!('outcome' in told)) return told;
     const next = nextOf(told.outcome);
     const isUnanswered = cancelsQueued && next?.is === 'answer' && next.outcome === 'unknown';
     const rpc = 'call' in step ? this.#rpcs.get(step.call) : undefined;
     const filled = next && rpc && withZeroValues(next, rpc, step.checks);
     const outcome = filled ? { ok: { ...okOf(told), next: filled } } : told.outcome;
-    const parts = [this.#cluster.part(step.on, step.op, outcome, before)];
+    const parts = [this.#cluster.part(step.on, step.op, outcome, before, undefined, done.silent && { silent: done.silent })];
     return { outcome, parts, ...isUnanswered && { noVerdict: noVerdict('uncancelled-wait') } };
   }
 
-  async #do(step: AdminStep): Promise<Told> {
+  async #do(step: AdminStep): Promise<Told & Pick<Done, 'silent'>> {
     const { on } = step;
     const ask = (op: OperationName, args: Members): Promise<Told> => this.#cluster.answered(on, op, args);
     switch (step.op) {
@@ -148,7 +149,7 @@ export class Administering {
   }
 
   /** The members that are still to be asked, one after the other, or the one that is named. */
-  async #capability({ on, call: name, of, says }: AdminStep<'capability'>): Promise<Told> {
+  async #capability({ on, call: name, of, says }: AdminStep<'capability'>): Promise<Told & Pick<Done, 'silent'>> {
     const call = this.#calls.get(name);
     if (call === undefined) return { stop: neverCame('call', name) };
     const instead = this.#written(says ?? {}, on);
@@ -156,15 +157,18 @@ export class Administering {
     const members = of === undefined ? call.asked : [of];
     // If the call has no member to ask, the node gets no report. The call is polled instead, and stands where it stood.
     let told: Told | null = null;
+    const silent: string[] = [];
     for (const member of members) {
       const said = says === null ? null : await this.#asked(besideOf(on, member));
       if (said !== null && 'stop' in said) return said;
       // Of a node that is not there the scenario may say what it says.
       const report = said === null && !says ? null : { ...said, ...instead.message };
+      if (report === null) silent.push(member);
       told = this.#goesOn(name, call, await this.#cluster.answered(on, 'capability', { call: call.id, member, report }));
       if (okOf(told) === null) return told;
     }
-    return told ?? this.#goesOn(name, call, await this.#cluster.answered(on, 'admin.poll', { call: call.id }));
+    if (told !== null) return { ...told, silent };
+    return this.#goesOn(name, call, await this.#cluster.answered(on, 'admin.poll', { call: call.id }));
   }
 
   /** What a member says of itself; null where it is not there to say anything. */
