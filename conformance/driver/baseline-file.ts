@@ -1,9 +1,9 @@
 /**
- * The list of known failures, as people edit it: a line for each check, with how it fails, and a remark after `#`.
+ * Reads and writes the list of known failures. Users edit it: each line has a check, how it fails, and a remark after `#`.
  *
  *     raft-envelope/unwrap-rejects/raft-unwrap-checks answer authentication-failed  # the order of the checks, to be corrected in 2.3
  *
- * A line with a check alone takes any failure of it. An invariant also has a line for each failing case, which earlier
+ * A line with a check alone accepts any failure of it. An invariant also has a line for each failing case, which earlier
  * versions read as a comment:
  *
  *     invariants/i2-no-halt answer
@@ -67,7 +67,7 @@ function refuseConflict(path: string, lines: readonly string[]): void {
     + 'the marker of a merge conflict: resolve the conflict, and delete its markers');
 }
 
-/** @throws InputError naming the line, what was expected and what came */
+/** @throws InputError naming the line, and the expected and the actual text */
 export function parseBaseline(path: string, text: string, checks: readonly string[]): BaselineFile {
   const ids = new Set([...checks, ...SYNCED_ROLES.keys(), ...ADAPTER_CHECKS.map(({ id }) => id)]);
   const at = new Map<string, { readonly fails: string; readonly number: number }>();
@@ -94,19 +94,22 @@ export function parseBaseline(path: string, text: string, checks: readonly strin
     const before = at.get(check);
     if (before !== undefined && before.fails !== fails) throw new InputError(`${where}: ${printable(check)} is in line ${before.number} too, with another failure: delete one of them`);
     at.set(check, { fails, number: index + 1 });
-    // What a user adds belongs to some runs only.
+    // A check of the user's own scenarios is never reported as gone, since only some runs load it.
     return { text: line, known: { check, fails, remark: remark.replace(/^\s*#\s*/, '').trim(), ...(!ids.has(check) && !check.startsWith('extra/') && { gone: true }) }, remark };
   });
   return { path, lines: text === '' ? [] : lines, end: text.includes('\r\n') ? '\r\n' : '\n', source: text };
 }
 
-/** `record`: the file need not be there yet. */
+/** Reads the list. @param there false if the file does not exist yet, which gives an empty list */
 export function readBaseline(path: string, there: boolean, checks: readonly string[]): BaselineFile {
   if (there) return parseBaseline(path, readText(path), checks);
   return { path, lines: [{ text: HEAD, known: null, remark: '' }], end: '\n', source: null };
 }
 
-/** The lines of cases and problems count only together with the line of their check, which may be repeated. */
+/**
+ * Returns the known failures. A line of a case or problem counts only if its check has a line too, which may be
+ * repeated.
+ */
 export function knownIn({ lines }: BaselineFile): KnownFailure[] {
   const checks = new Map<string, KnownFailure>();
   for (const known of lines.flatMap((line) => line.known ?? [])) {
@@ -121,8 +124,8 @@ export function knownIn({ lines }: BaselineFile): KnownFailure[] {
 }
 
 /**
- * The list with a line for each check that has only cases. In a list of 0.11.0 that line stands in the first group
- * alone, and is lost with it.
+ * Adds a line for each check of which the list has only cases. A list of 0.11.0 has that line only in the first group
+ * of causes, so deleting that group loses it.
  */
 export function withLinesOfCases(file: BaselineFile): BaselineFile {
   const listed = new Set(file.lines.flatMap(({ known }) => known?.check ?? []));
@@ -153,7 +156,7 @@ export function withoutHistories(file: BaselineFile): BaselineFile {
 export const versionOf = ({ lines }: BaselineFile): string | undefined =>
   lines.map(({ text }) => STAMP.exec(text)?.[1]).find((version) => version !== undefined);
 
-/** The list with this version in its stamp. */
+/** Returns the list with this version in its line "Recorded with". */
 export function stamped(file: BaselineFile, version: string): BaselineFile {
   const stamp = { text: `# Recorded with cutcheck ${version}`, known: null, remark: '' };
   const old = file.lines.findIndex(({ text }) => STAMP.test(text));
@@ -185,7 +188,7 @@ export function withRepairs(file: BaselineFile, added: 'all' | readonly string[]
 
 const NOT_RUN = /^\s*#not-run(?:\s+([^\s#]+\/\S+))?\s*(?:#.*)?$/i;
 
-/** The checks whose situation did not arise. `#not-run` alone names none. Undefined: the list does not say. */
+/** The checks marked `#not-run`, whose situation did not arise. A bare mark gives none; without any mark, undefined. */
 export function notRunIn({ lines }: BaselineFile): string[] | undefined {
   const marks = lines.map(({ text }) => NOT_RUN.exec(text)).filter((mark) => mark !== null);
   return marks.length === 0 ? undefined : marks.flatMap(([, check]) => check?.toLowerCase() ?? []);
@@ -238,14 +241,14 @@ export function withDataRace(file: BaselineFile, name: string): BaselineFile {
   return { ...file, lines: [...file.lines, { text: `#data-race ${name}`, known: null, remark: '' }] };
 }
 
-/** The failures of a run, as its report has them. */
+/** The failures of a run, as in report.json. */
 type Failures = readonly {
   readonly check: string; readonly case: string; readonly kind: string; readonly data_race?: string | undefined;
 }[];
 
 /**
- * The lines as the run has them: those of checks that differ are corrected or left out, new failures come last, and all
- * other lines stay. An invariant gets a line for each of its `failures`.
+ * Updates the lines from a run. The lines of differing checks are corrected or removed, new failures are appended, and
+ * all other lines stay. An invariant gets a line for each of its `failures`.
  */
 function recordedLines({ lines }: BaselineFile, compared: Compared, failures: Failures): string[] {
   const differing = compared.differing.filter((one) => one.data_race === undefined);
@@ -320,13 +323,13 @@ function hasChanged({ path, source }: BaselineFile): boolean {
   try {
     return (existsSync(path) ? readText(path) : null) !== source;
   } catch (error) {
-    // It could be read at the start.
+    // The file was readable at the start, so it has changed.
     if (error instanceof InputError) return true;
     throw error;
   }
 }
 
-/** An earlier result may not be merged yet. */
+/** Finds a name that is not taken, so that an earlier unmerged result is not overwritten. */
 function unusedPath(start: string): string {
   let path = start;
   for (let number = 2; existsSync(path); number += 1) path = `${start}${number}`;

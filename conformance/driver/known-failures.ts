@@ -1,14 +1,16 @@
-/** How a run of any profile differs from its list of known failures, and what follows from that. Pure. */
+/**
+ * Compares a run of any profile with its list of known failures, and derives the exit code and the console text. Pure.
+ */
 import { count, printable } from '../../spec/common/text.js';
 import { isAdapterCheck, type KnownFailure } from './events.js';
 import type { Report, Verdict } from './report-schema.js';
 
 /**
- * The comparison of all profiles. A known failure that the run has not tested never counts as repaired.
+ * Compares a run with its list. A known failure that the run has not tested never counts as repaired.
  *
- * @param failing the checks that fail, each with how it differs from the list
- * @param passing true if the run has tested a listed check and it passes; otherwise those of its cases that do.
- * A race can pass by luck, so `passed-race` is reported, but is no difference
+ * @param failing the failing checks, each with its differences from the list
+ * @param passing true if the run has tested a listed check and it passes; otherwise the listed cases that pass. A race
+ *   can pass by luck, so `passed-race` is reported, but does not count as a difference
  */
 export function compareWith(
   { file, known }: { readonly file: string; readonly known: readonly KnownFailure[] },
@@ -36,24 +38,25 @@ export function compareWith(
 export type Compared = NonNullable<Report['baseline']>;
 export type Differing = Compared['differing'][number];
 
-/** Before the kind of a failure that only some runs can show. */
+/** The prefixes of failure kinds that only a crash run, or only a random history, has shown. */
 export const ONLY = { crash: 'crash:', drawn: 'drawn:' } as const;
 
+/** The signature of a failure in the list: its distinct kinds and then its reasons, each sorted. */
 export const wordsOf = (kinds: readonly string[], reasons: readonly string[]): string => [kinds, reasons].flatMap((words) => [...new Set(words)].sort()).join(' ');
 
-/** The checks that a list records by their failing cases. */
+/** Does the list record each failing case of this check, rather than only the check? */
 export const isByCase = (check: string): boolean => /^(invariants|crashes)\//.test(check) || isAdapterCheck(check);
 
 /**
- * A case as a list names it: one word in lower case. A crash run goes by its scenario and first crash point, since the
- * node, the disk and the passage at which it fails can change with the seed.
+ * Normalises a case id for the list, to one word in lower case. A crash case keeps only its scenario and first crash
+ * point, since the node, the disk and the hit that fails can change with the seed.
  */
 export const listedCase = (id: string): string =>
   id.replace(/@(?:n\d+(?:\/[^:]*)?:)?(?:virtual:)?(.*?)#\d.*$/, '@$1').replace(/\s/g, '_').toLowerCase();
 
 export const STAMP = /^\s*#\s*Recorded with cutcheck (\d+(?:\.\d+)*)/i;
 
-/** The name of a data race as lists compare it: in lower case, and whatever the order of its two functions. */
+/** Normalises the name of a data race: lower case, with its two functions sorted. */
 export const raceKey = (name: string): string => name.toLowerCase().trim().split(/\s+/).sort().join(' ');
 
 /** The key of the data race that a line `#data-race NAME` lists. */
@@ -62,7 +65,7 @@ export function dataRaceIn(line: string): string | undefined {
   return name === undefined ? undefined : raceKey(name);
 }
 
-/** By listed case, how it fails. */
+/** Returns the signature of each failing case, by its normalised id. */
 export function failingCases(
   failures: readonly { readonly case: string; readonly kind: string }[],
 ): Map<string, string> {
@@ -71,26 +74,28 @@ export function failingCases(
   return new Map([...kinds].map(([id, of]) => [id, wordsOf(of, [])]));
 }
 
+/** Has the run a failure that the list does not have, or has with another signature? */
 export const hasNews = (compared: Compared | undefined): boolean =>
   compared?.differing.some(({ is }) => is === 'new' || is === 'changed') === true;
 
 /**
- * What a run ends with. A usage or input error (2) goes before all of them.
+ * Returns the exit code of a run. A usage or input error (2) takes precedence, and is handled elsewhere.
  *
- * @param baseline where the run has a list of known failures: it ends with 0 as long as nothing differs, and with 3 where the list alone is wrong
+ * @param baseline the comparison with a list. The code is then 1 for a new or changed failure, 3 if the list is merely
+ *   out of date, and otherwise 0
  */
 export function exitCodeOf(verdict: Verdict, baseline?: Report['baseline']): number {
   if (baseline === undefined || verdict === 'not-driven' || verdict === 'nothing-ran') return { 'conformant': 0, 'nonconformant': 1, 'not-driven': 4, 'nothing-ran': 5 }[verdict];
   return hasNews(baseline) ? 1 : baseline.differing.length > 0 ? 3 : 0;
 }
 
-const SAYS: Readonly<Record<Differing['is'], string>> = {
+const LABELS: Readonly<Record<Differing['is'], string>> = {
   new: 'new failure', changed: 'fails in another way', passes: 'passes now', gone: 'no such check',
 };
 
-/** A line for the check, or one for each of its cases that differ. */
+/** Describes one difference, with a line for each affected case. */
 function linesOf({ check, is, known, now, cases, since, message, problems, data_race: race }: Differing): string[] {
-  const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
+  const start = `${LABELS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
   const novelty = /^safety\/(crash|power-loss)\//.test(check) ? 'the sample of crash states' : 'its case';
   const isNewCase = since === undefined ? '' : `; ${novelty} is new in cutcheck ${since}, and the list is older`;
   if (message !== undefined) return [`${start}: ${printable(message, 200)}${isNewCase}`];
@@ -106,27 +111,29 @@ const REMEDY: Readonly<Record<Differing['is'], string>> = {
 
 const RACE_REMEDY = 'a race can pass by luck, so --record keeps its lines: delete them once you have fixed it';
 
-/** How advice names the command that records the list. `--last-failed` refuses `--record`. */
+/** Names the command that records the list, for advice. `--last-failed` refuses `--record`. */
 export const recordingCommand = (isRerun: boolean): string =>
   isRerun ? 'a run with --record in place of --last-failed' : 'the same command with --record';
 
-/** A line for each check that differs, and behind those of one kind what to do. */
+/**
+ * The console text of a comparison: the differences grouped by kind, each group with its remedy, and then a summary.
+ */
 export function comparedLines(compared: Compared, isRerun = false): string[] {
   const { file, differing, same, untested, passed_races: races = [] } = compared;
-  const kinds = Object.keys(SAYS) as Differing['is'][];
-  const told = kinds.flatMap((is) => {
+  const kinds = Object.keys(LABELS) as Differing['is'][];
+  const lines = kinds.flatMap((is) => {
     const of = differing.filter((one) => one.is === is);
     return of.length === 0 ? [] : [...of.flatMap(linesOf), `  → ${REMEDY[is]}`];
   });
-  if (races.length > 0) told.push(...races.map((check) => `passed in this run: ${check}`), `  → ${RACE_REMEDY}`);
+  if (races.length > 0) lines.push(...races.map((check) => `passed in this run: ${check}`), `  → ${RACE_REMEDY}`);
   const passed = races.length === 0 ? '' : `, ${count(races.length, 'race')} passed`;
   const rest = untested === 0 ? passed : `${passed}, ${untested} not tested in this run`;
   const advice = `${recordingCommand(isRerun)} writes the list again, and keeps your remarks.`
     .replace(/^./, (first) => first.toUpperCase());
-  return [...told, ...differing.length === 0 ? [] : [advice], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
+  return [...lines, ...differing.length === 0 ? [] : [advice], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
 }
 
-/** What was done to the list. */
+/** Summarises how `--record` has changed the list. */
 export function recordedWords({ file, differing, same, untested, passed_races: races = [] }: Compared): string {
   const of = (...kinds: readonly Differing['is'][]): Differing[] => differing.filter(({ is }) => kinds.includes(is));
   const gone = of('passes', 'gone');
