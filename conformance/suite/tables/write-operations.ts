@@ -120,7 +120,8 @@ const ADOPTION: Kind = {
   goOn: (cell) => cell,
   ending: (cell) => cell.do('state').check({
     check: 'restarted', clause: 'repair/log-identity', expect: { ok: { sidecar: { index: '0' } } },
-    says: "After a failed write, the next start still lowers the sidecar's applied index to the end of a new log.",
+    says: "Whether or not a write has failed, the next start lowers the sidecar's applied index to the end of a new "
+      + 'log.',
   }),
 };
 
@@ -129,7 +130,8 @@ const stopsOrActivates = (key: string): Action => (cell) => cell.amend({ ...MAY_
   .do('commit', { to: 'last', if: 'restart', ...MAY_REFUSE }).do('apply', { if: 'restart', ...MAY_HALT })
   .do('state').check({
     check: 'restarted', clause: 'repair/log-decides',
-    says: 'After a failed repair of its sidecar, a node refuses to start, halts, or has the active key of its log.',
+    says: 'Whether or not the repair of its sidecar has failed, a node refuses to start, halts, or has the active key '
+      + 'of its log.',
     any_of: [
       { refused: 'any' }, { ok: { halted: { $not: null } } },
       { ok: { keys: { $has: [{ id: { $key: key }, active: true }] } } },

@@ -101,7 +101,7 @@ function checkHalted(cell: Script, { attempt, clause, probe }: Operation): void 
 
 const FRESH_EPOCH = {
   check: 'fresh-epoch', clause: 'repair/fresh-epoch-at-start',
-  says: 'After a failed write, the node restarts in epochs that it has not used.',
+  says: 'Whether or not a write has failed, the node restarts in epochs that it has not used.',
 } as const;
 
 function checkEpochsAbove(cell: Script, saved: string): void {
@@ -112,5 +112,5 @@ function checkEpochsAbove(cell: Script, saved: string): void {
 
 const compare = (cell: Script): Script => cell.read('compare').check({
   check: 'restarted', clause: 'base/same-log-same-state', expect: { ok: { differences: [] } },
-  says: 'Whether it goes on or restarts after a failed write, the node equals a fresh node with the same log.',
+  says: 'Whether or not a write has failed, the node equals a fresh node with the same log, also after a restart.',
 });
