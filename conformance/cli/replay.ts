@@ -40,7 +40,7 @@ With --step, press Enter for the next step, "c" to continue to the end, "q" to q
 Exit codes:
   0    nothing failed; for a transcript: no required check fails again
   1    a required check failed, or an invariant was violated; for a transcript: a required check fails again,
-       or the adapter crashed, hung, or answered a valid request with a fault that the recording lacks
+       or the adapter crashed, hung, panicked, or answered a valid request with a fault that the recording lacks
   2    usage or input error; or no verdict, because the disk of the nodes is full
   4    the adapter could not be driven
   5    the scenario needs something that the adapter does not declare

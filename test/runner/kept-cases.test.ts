@@ -110,6 +110,15 @@ test.serial('an adapter that breaks down where it answered ends the replay', asy
   t.regex(stopped?.type === 'stopped' ? stopped.got : '', /exited with code 3.*, but it answered in the recording/);
 });
 
+test.serial('an adapter that dies where it hung in the recording fails the replay', async (t) => {
+  const { events } = await judged(replica('apply-exits'), suiteOf(dying), { out: join(home, 'hung'), slow: 4 });
+  const file = events.flatMap((event) => event.type === 'kept' ? [event.file] : [])[0] ?? '';
+  const hung = readFileSync(file, 'utf8').replace(/("type":"breakdown".*?"kind":)"exited"/, '$1"timed-out"');
+  const { failed, events: told } = await resent(hung, replica('apply-exits'));
+  t.true(failed);
+  t.true(told.some((event) => event.type === 'stopped' && event.got.endsWith('unlike in the recording')));
+});
+
 test.serial('behind a failure that came out in another way nothing counts as the same again', async (t) => {
   const out = join(home, 'led-away');
   t.is((await cutcheck(['run', '--run', 'barrier/six-steps/*', '--out', out, '--', ...mutant('without-gate-users', '--virtual')])).code, 1);
@@ -133,6 +142,12 @@ test.serial('a fault that the recording lacks fails a replay, unless a repair in
     t.true(repaired.events.some((event) => event.type === 'reply' && event.reply?.['fault'] !== undefined));
     t.false(repaired.failed);
     for (const op of ['commit', 'reset']) t.true((await withFaultAt(op)).failed, `${name} ${op}`);
+
+    // A repair excuses the faults of the requests that it invalidates, but no panic.
+    const invalid = repaired.events.find((event) => event.type === 'reply' && event.reply?.['fault'] !== undefined);
+    const panic = { fault: { message: 'a new bug', panic: true } };
+    const panics = filtered(({ id }) => invalid?.type === 'reply' && id === invalid.id ? panic : undefined);
+    t.true((await resent(text, ['cutcheck', 'reference', '--virtual'], { start: panics })).failed, `${name} panic`);
   }
 });
 
