@@ -85,6 +85,15 @@ withGo('a check that passes only because the kit answers it is marked', async (t
   t.deepEqual(report.kit?.checks.toSorted(), [...IN_DECISIONS.fails]);
 });
 
+withGo('a resync that does not wait fails, unless the kit keeps the commit index from the store', async (t) => {
+  const scenario = 'admin/what-a-sidecar-says';
+  const doesNotWait: Edit = ['6e1_sidecar_reports.go', 'n.state.Applied >= commit', 'commit >= 0'];
+  t.deepEqual(failed(await judge(goStore, [doesNotWait], [`${scenario}/*`])), [`${scenario}/committed-keys`]);
+  const withheld = await judge(goStore, [...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], [`${scenario}/*`]);
+  t.deepEqual(failed(withheld), []);
+  t.deepEqual(withheld.not_run?.map(({ check }) => check), [`${scenario}/committed-keys`]);
+});
+
 withGo('a false success fails also if the store leaves outcomes to the kit', async (t) => {
   const { edits, fails } = MISTAKES[8];
   t.deepEqual(failed(await judge(goStore, [...edits, ...LEAVES_ALL_TO_THE_KIT], fails)),

@@ -14,6 +14,9 @@ const SHARED_CLAUSES: readonly string[] = ['base/log-append', 'base/halted-repli
 
 export const isKitClause = (kit: Kit, clause: string): boolean => kit?.clauses?.includes(clause) === true;
 
+/** A kit that implements both clauses does not pass a `commit` on to the store. */
+export const keepsCommitIndex = (kit: Kit): boolean => SHARED_CLAUSES.every((clause) => isKitClause(kit, clause));
+
 /** A check that also expects a reason of the store still tests the store. */
 export function isKitCheck(
   kit: Kit, check: ScenarioCheckSpec, step: WrittenStep | undefined, steps: readonly WrittenStep[] = [],

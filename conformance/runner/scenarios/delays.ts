@@ -19,6 +19,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import { reasonsOf, type Told } from '../cluster/nodes.js';
 import { opOf, type Delay, type Done, type Performed } from '../cluster/played.js';
 import { noVerdict } from '../excuses/no-verdict.js';
+import { keepsCommitIndex } from '../plan/kit-checks.js';
 import { isQueued } from './waits.js';
 
 type Answered = Extract<Performed, { readonly outcome: Outcome }>;
@@ -41,6 +42,7 @@ export class Delays {
     const performed = await this.#acting.perform(followed);
     if (!('outcome' in performed)) return performed;
     if (this.#cannotOvertake(followed, performed)) return { noVerdict: noVerdict('one-rpc-at-a-time') };
+    if (await this.#mayNotKnowCommit(followed, performed)) return { noVerdict: noVerdict('withheld-commit') };
     this.#lastOutcomes.set(followed.step.on, performed.outcome);
     // A kit takes a caller that hangs for a queued one.
     if (performed.parts.some(({ violation }) => violation !== undefined)) return performed;
@@ -55,6 +57,18 @@ export class Delays {
     const isAsking = nextOf(this.#lastOutcomes.get(step.on) ?? {})?.is === 'probes';
     const next = this.#after(followed).find((later) => later.step.on === step.on)?.step;
     return isAsking && next !== undefined && 'ticket' in next && next.ticket === step.call && next.if === undefined;
+  }
+
+  /** Has a resync succeeded ahead of committed entries, of which the kit tells the store only when it applies them? */
+  async #mayNotKnowCommit(followed: Followed, { outcome, parts }: Answered): Promise<boolean> {
+    const { step } = followed;
+    if (!('rpc' in step) || step.rpc !== 'ResyncSidecar') return false;
+    const next = nextOf(outcome);
+    if (next?.is !== 'answer' || next.code !== 'OK' || !keepsCommitIndex(this.#cluster.nodes.hello.kit)) return false;
+    const isCheckedLater = this.#after(followed)
+      .some((later) => subjectOf(later.step) === step.call && checksOf(later.step).length > 0);
+    const commit = parts.at(-1)?.commit ?? 0n;
+    return isCheckedLater && (await this.#unappliedOf(step.on)).some(({ index }) => index <= commit);
   }
 
   // ── A leader that waits for its no-op ─────────────────────────────────────────────────────────────────────
