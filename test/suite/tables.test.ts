@@ -1,9 +1,12 @@
 /** The tables of scenarios: what they cover, which cells a run plays, and what each profile requires of them. */
 import test from 'ava';
 import { selectIds } from '../../conformance/driver/patterns.js';
+import { ADMIN_RPCS } from '../../conformance/protocol/admin-operations.js';
+import type { Profile } from '../../conformance/protocol/messages.js';
 import { checkIds } from '../../conformance/runner/plan/plan.js';
+import { isAddedField, withZeroValues } from '../../conformance/runner/scenarios/response-fields.js';
 import { isCell, scenarioChecks } from '../../conformance/suite/scenarios/library.js';
-import { lintScenario } from '../../conformance/suite/scenarios/lint.js';
+import { checksOf, lintScenario } from '../../conformance/suite/scenarios/lint.js';
 import { stepShapes, type Scenario } from '../../conformance/suite/scenarios/schema.js';
 import { allCells, idOf, scenarioOf } from '../../conformance/suite/tables/cells.js';
 import { allRaceCells, isInSubset } from '../../conformance/suite/tables/races.js';
@@ -39,6 +42,66 @@ test('the default subset has every row and column of every table but the pairs',
 test('the default subset has the cells in which elastickv has failed', (t) => {
   const found = cells.filter((cell) => /membership\/\w+\/restart$|waits\/call-drained\/retry$/.test(idOf(cell)));
   t.deepEqual(found.map(({ isDefault }) => isDefault), [true, true, true, true]);
+});
+
+test('each wait has a default cell that proposal requires to its end, if the published design survives any', (t) => {
+  const flaws = readFlaws();
+  const isRequired = (cell: Cell): boolean => {
+    const scenario = scenarioOf(cell, flaws);
+    // Under `proposal`, a store may have no resync.
+    return scenario.requires_through === scenario.steps.length
+      && scenario.steps.every((step) => !('op' in step) || step.op !== 'sidecar.resync')
+      && scenarioChecks(scenario).every(({ profile }) => profile === 'both');
+  };
+  const waitsOf = (some: Cell[]) =>
+    [...new Set(some.filter((cell) => cell.path[0] === 'waits' && isRequired(cell)).map(({ path }) => path[1]))];
+  t.true(waitsOf(cells).includes('call-behind-a-write'));
+  t.deepEqual(waitsOf(subset), waitsOf(cells));
+});
+
+/** No clause requires another value than zero for these. */
+const OPTIONAL_FIELDS = [
+  'GetCapability build_sha',
+  'BootstrapEncryption was_already_active',
+  'EnableStorageEnvelope capability_summary',
+  // Only a sidecar from before the storage cutover had an index gives `true`.
+  'EnableStorageEnvelope cutover_index_unknown',
+];
+
+/** Does this pattern fail on an omitted field? */
+function excludesZero(pattern: unknown): boolean {
+  if (typeof pattern !== 'object' || pattern === null) return ![0, '0', '', false].includes(pattern as string);
+  return Object.entries(pattern).some(([name, inner]) => {
+    if (name === '$oneOf') return (inner as unknown[]).every(excludesZero);
+    if (name === '$absent') return inner === false;
+    return name === '$above' || (name !== '$not' && excludesZero(inner));
+  });
+}
+
+/** As `RPC FIELD`, the fields that the checks of this profile expect with a value other than zero. */
+function fieldsExpectedIn(scenario: Scenario, profile: Profile): string[] {
+  const required = scenarioChecks(scenario).filter((check) => ['both', profile].includes(check.profile));
+  return scenario.steps.flatMap((step) => checksOf(step).flatMap((spec) => {
+    if (!('call' in step) || !required.some((check) => check.spec.check === spec.check)) return [];
+    const request = scenario.steps.find((one) => 'rpc' in one && one.call === step.call) as { rpc?: string } | undefined;
+    const expected = (profile === 'proposal' ? spec.under_proposal : undefined) ?? spec.expect;
+    const { response = {} } = (expected as { ok?: { next?: { response?: object } } } | undefined)?.ok?.next ?? {};
+    return Object.entries(response).filter(([, value]) => excludesZero(value)).map(([name]) => `${request?.rpc} ${name}`);
+  }));
+}
+
+test('each profile expects each required field of a response once with a value other than zero', (t) => {
+  const scenarios = suiteOfRun(suite).library.scenarios.map(({ scenario }) => scenario);
+  for (const profile of ['proposal', 'repaired'] as const) {
+    const expected = new Set([...OPTIONAL_FIELDS, ...scenarios.flatMap((one) => fieldsExpectedIn(one, profile))]);
+    const fields = ADMIN_RPCS.flatMap((rpc) => {
+      const zeros = withZeroValues({ is: 'answer', code: 'OK', outcome: 'applied', response: {} }, rpc);
+      return Object.keys('response' in zeros ? zeros.response ?? {} : {})
+        .filter((field) => profile === 'repaired' || !isAddedField(rpc, field)).map((field) => `${rpc} ${field}`);
+    });
+    t.true(fields.includes('GetSidecarState storage_envelope_active'));
+    t.deepEqual(fields.filter((field) => !expected.has(field)), [], profile);
+  }
 });
 
 test('the texts of a cell all differ, and are longer than the shortest envelope', (t) => {

@@ -6,7 +6,8 @@ const variant = goVariants([['past.go', null, `package main
   import "os"
   func (n *node) isCompacted() bool { return n.log.SnapshotIndex > 0 }
   func (n *node) isOpen() bool { return n.gateOpen(sourceUser) }
-  func (n *node) warn(request []byte) { _ = os.WriteFile(n.disk.path("server.log"), request, 0o600) }`]]);
+  func (n *node) warn(request []byte) { _ = os.WriteFile(n.disk.path("server.log"), request, 0o600) }`],
+before('base_node.go', '// As on disk.', 'forgotten, asking uint64')]);
 
 const onceCompacted = (file: string, text: string, code: string, node = 'n'): JudgeVariant =>
   variant(before(file, text, `if ${node}.isCompacted() { ${code} }`));
@@ -18,6 +19,14 @@ const afterWaiting = (code: string): JudgeVariant => variant(
 
 const atCutoverEntry = (code: string): JudgeVariant =>
   onceCompacted('6e1_cutover_entry.go', 'if err := a.rejectAgain(', code, 'a.node');
+
+/** The store stops looking at the entries that its log has at this moment, as if it had cleared a cache of them. */
+const forgetsAt = (file: string, text: string, condition = 'true'): JudgeVariant => variant(
+  before(file, text, `if ${condition} { n.forgotten = n.log.lastIndex() }`),
+  before('repair_append_rule.go', 'if matches(payload) {', 'if uint64(e.Index) <= n.forgotten { continue }'));
+
+const leavesUnwrapped = (condition: string): JudgeVariant => variant(
+  before('6e2_wrap.go', 'nonce, err := n.nextNonce()', `if ${condition} { return payload, n.sidecar.Active.Raft, nil }`));
 
 /** By the checks that each must fail, without `tables/`. */
 export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
@@ -47,6 +56,30 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'second-rpc/{cancelled,refused,stale,cancelled-and-stale}/*/{members,settled}':
     afterWaiting('response.AppliedIndex, err = n.runBarrier(ctx, &cutoverCall{}, reached); return response, err'),
   'second-rpc/{applied,stale}/*/answered': afterWaiting('for ctx.Err() == nil { n.askMembers(ctx, n.configuration) }'),
+
+  'pasts/{deposed,install}/*/pending-cutover/{not-due,transfer}':
+    forgetsAt('base_log.go', 'log := n.log\n', 'uint64(entries[0].Index) <= n.log.lastIndex()'),
+  'pasts/{install,resync}/*/pending-cutover/{not-due,transfer}': forgetsAt('base_snapshot.go', 'staged := n.state'),
+  'pasts/restart/*/pending-cutover/{not-due,transfer}': forgetsAt('base_snapshot.go', 'next.Snapshot = n.header()'),
+  'pasts/deposed/*/pending-cutover/not-due': variant(
+    before('repair_append_rule.go', 'if matches(payload) {', 'if uint64(e.Index) > n.state.Applied+256 { break }')),
+  'pasts/*/*/refused-snapshots/same-state': variant(before('base_snapshot.go', 'if uint64(args.Index) <= n.state',
+    'next := n.state; next.Snapshot.Lease = h.Lease; _ = n.saveState(next)')),
+  'last-entry/lease/keyless/old-snapshot/same-state': variant(before('base_snapshot.go', 'return s, errSnapshotOld',
+    'next := n.state; next.Snapshot = h; _ = n.saveState(next)')),
+  'pasts/each/*/high-indexes/same-state':
+    variant(before('base_node.go', 'n.lease = n.state.Snapshot.Lease', 'n.state.Applied &= 0xff')),
+  'payloads/*/writes': leavesUnwrapped('len(payload) == 0'),
+  'payloads/client-write/writes': leavesUnwrapped('bytes.Equal(payload, []byte{7})'),
+  'waits/rpc-behind-an-entry/{rotation,registration,storage-cutover}/answered': variant(
+    before('6e1_admin.go', 'switch call.RPC {', `if n.hasPendingKeyEntry() {
+      return adminResult{}, n.awaitEarlierEntries(ctx) }`)),
+  'waits/rpc-behind-a-refusal/{bootstrap,rotation,registration,storage-cutover}/answered': variant(
+    before('6e1_capability.go', 'answers := make(', 'n.asking++; defer func() { n.asking--; n.notify() }()'),
+    before('6e1_admin.go', 'switch call.RPC {', `if n.asking > 0 {
+      return adminResult{}, n.await(ctx, func() bool { return n.asking == 0 }) }`)),
+  'waits/rpc-behind-a-cancelled-rotation/*/evidence':
+    variant(before('repair_evidence.go', 'return canTakeKeys(r) &&', 'return true')),
 };
 
 /** Mistakes that only an invariant sees: its name, the scenario, and the store. */

@@ -27,6 +27,10 @@ type FieldsOf<Kind extends string> = Partial<Extract<Payload, Record<Kind, unkno
 /** It is longer than the shortest envelope, 34 bytes, so that no store can tell the two apart by their length. */
 export const write = (name: string): Payload => ({ text: `${name}, a write that is as long as an envelope` });
 
+/** That many writes, by their names: `NAME-1`, `NAME-2` and so on. */
+export const writes = (name: string, count: number): Record<string, Payload> =>
+  Object.fromEntries(Array.from({ length: count }, (_, at) => [`${name}-${at + 1}`, write(`${name}-${at + 1}`)]));
+
 /** 72,000 bytes, so that its length does not fit into 16 bits. No two parts are equal, so swapped chunks show. */
 export const LARGE_TEXT = Array.from({ length: 720 }, (_, part) => `part ${part} of a large write`.padEnd(100, '.')).join('');
 
@@ -48,6 +52,10 @@ export const rotation = (purpose: Purpose, fields: FieldsOf<'rotation'> = {}): P
 /** To the first key of the purpose, under which the bootstrap has written registry rows. */
 export const rotationBack = (purpose: Purpose, fields: FieldsOf<'rotation'> = {}): Payload =>
   rotation(purpose, { key: `${purpose}-1`, ...fields });
+
+/** The fields of a `RotateDEK` request for this Raft key. */
+export const newRaftKey = (key: string) =>
+  ({ purpose: 2, new_dek_id: { $key: key }, wrapped_new_dek: { $wrapped: key } });
 
 /** The cutover entry, or the storage cutover, under the first key of the purpose. */
 export function cutover(purpose: Purpose, fields: FieldsOf<'cutover'> = {}): Payload {
