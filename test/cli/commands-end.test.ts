@@ -91,7 +91,7 @@ test('every command ends where it fails', async (t) => {
       { args: ['node', '--data', 'n1', '--kek', kek, '--listen', port], code: 1, says: /another process uses it/ },
       { args: ['node', '--data', 'n2', '--kek', kek, '--listen', '127.0.0.1:0', '--id', 'n2', '--join', '--peer', `n1=${port}`], code: 1, says: /could not get the membership from any peer/ },
     ],
-    'group': [{ args: ['group', 'group', '--listen', '127.0.0.1:0'], code: 1, says: /n1 has ended/ }],
+    'group': [{ args: ['group', 'group', '--listen', '127.0.0.1:0'], code: 1, says: /n1 exited/ }],
     'audit': [{ args: ['audit', pipes], code: 2, says: /expected \.json, \.jsonl or \.ndjson files in it, got none/ }],
     'log': [{ args: ['log', pipes], code: 2, says: /without a log/ }],
     'admin': [
