@@ -97,3 +97,45 @@ withTlc('Java gets its options, and says itself what is wrong with them', async 
   t.regex((await ran(folder, 'tlc', ['spec/Model.tla'], { JDK_JAVA_OPTIONS: '-Xmx8gb' })).stderr, /^tlc: Java does not start: Invalid maximum heap size: -Xmx8gb/);
   t.like(await ran(folder, 'tlc', ['--with', 'tlaps', 'x']), { code: 2, stderr: 'tlc: --with: expected community, got "tlaps"\n' });
 });
+
+const specOf = (value: string): string =>
+  `---- MODULE M ----\nEXTENDS Helper\nVARIABLE x\nInit == x = ${value}\nNext == UNCHANGED x\nOne == x = 1\n====\n`;
+const helperOf = (definition: string): string => `---- MODULE Helper ----\n${definition}\n====\n`;
+const [UNCHECKED, CHECKED] = ['INIT Init NEXT Next', 'INIT Init NEXT Next INVARIANT One'];
+/** It violates its invariant. Its namesakes in the working directory do not. */
+const IDEA = { 'idea/M.tla': specOf('Value'), 'idea/M.cfg': CHECKED, 'idea/Helper.tla': helperOf('Value == 2') };
+const NAMESAKES = { 'M.tla': specOf('1'), 'M.cfg': UNCHECKED, 'Helper.tla': helperOf('Value == 1') };
+const BROKEN_HELPER = helperOf('Value == Nowhere');
+
+/** A file with the text null is left out. */
+type Layout = readonly [title: string, files: Record<string, string | null>, command: string, code: number];
+const LAYOUTS: readonly Layout[] = [
+  ['a namesake of each file', NAMESAKES, 'tlc idea/M', 12],
+  ['a namesake of an imported module', { 'Helper.tla': NAMESAKES['Helper.tla'] }, 'tlc ./idea/M.tla', 12],
+  ['a module only in the working directory',
+    { ...NAMESAKES, 'Helper.tla': IDEA['idea/Helper.tla'], 'idea/Helper.tla': null }, 'tlc idea/M.tla', 12],
+  ['a library of the user',
+    { 'M.tla': specOf('1'), 'lib/Helper.tla': IDEA['idea/Helper.tla'], 'idea/Helper.tla': null },
+    'tlc -DTLA-Library=lib idea/M.tla', 12],
+  ['-config in the working directory', NAMESAKES, 'tlc idea/M.tla -config M', 0],
+  ['-config with an absolute path', NAMESAKES, 'tlc -config $PWD/M.cfg idea/M.tla', 0],
+  ['-config only beside the spec', { ...NAMESAKES, 'idea/B.cfg': CHECKED }, 'tlc -config B.cfg idea/M.tla', 12],
+  ['an output named like a spec', NAMESAKES, 'tlc -config idea/M.cfg M.tla -dump dot idea/M', 0],
+  ['no such spec', { ...NAMESAKES, 'idea/M.tla': null }, 'tlc idea/M.tla', 102],
+  ['no default configuration', { ...NAMESAKES, 'idea/M.cfg': null }, 'tlc idea/M.tla', 255],
+  ['no namesake', {}, 'sany idea/M.tla', 0],
+  ['a namesake of a broken module', { ...NAMESAKES, 'idea/Helper.tla': BROKEN_HELPER }, 'sany M idea/M.tla', 255],
+  ['a broken namesake', { 'Helper.tla': BROKEN_HELPER }, 'sany idea/M.tla', 0],
+  ['a module only in the working directory', { ...NAMESAKES, 'idea/Helper.tla': null }, 'sany idea/M.tla', 0],
+];
+
+for (const [title, files, command, code] of LAYOUTS) {
+  withTlc(`the spec's folder comes first: "${command}" with ${title}`, async (t, folder) => {
+    const present = Object.entries({ ...IDEA, ...files }).filter((file): file is [string, string] => file[1] !== null);
+    write(folder, Object.fromEntries(present));
+    const [name, ...args] = command.split(' ').map((word) => word.replace('$PWD', folder));
+    const result = await ran(folder, name!, ['-XX:TieredStopAtLevel=1', ...args]);
+    t.is(result.code, code, result.stdout + result.stderr);
+    t.false(existsSync(join(folder, 'idea/states')));
+  });
+}
