@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../spec/common/errors.js';
 import { announceDownload } from '../models/tlc/jar.js';
+import { findJava } from '../models/tlc/java.js';
 import { chosenJar, COMMUNITY, communityChoosesTlc, fetched, librariesOf } from '../models/tlc/libraries.js';
 import type { Tools } from '../models/tlc/sany.js';
 import { tell } from '../shared/exit.js';
@@ -26,6 +27,8 @@ export async function toolsOf({ lib, with: modules, jar: file, tlc }: TlcOptions
     throw new UsageError(`--with: expected "community", got "${modules}"`);
   }
   if (tlc !== undefined && tlc !== '1.8') throw new UsageError(`--tlc: expected "1.8", got "${tlc}"`);
+  // Without Java, the downloads would be useless.
+  if (tlc !== undefined || modules !== undefined) await findJava();
   announceDownload(tell);
   const preRelease = tlc !== undefined || (modules !== undefined && communityChoosesTlc(file ?? null, false, tell));
   const jar = await chosenJar(file ?? null, preRelease, tell);

@@ -133,6 +133,23 @@ inFolder('TLA2TOOLS_JAR comes first, and may be any build; the commands end with
   }
 });
 
+inFolder('without Java, no command starts a download', async (t, folder) => {
+  const env = {
+    PATH: join(folder, 'nothing'), JAVA_HOME: '', XDG_CACHE_HOME: folder, TLA2TOOLS_JAR: '',
+    TLA2TOOLS_URL: 'no address', TLA2TOOLS_1_8_URL: 'no address', COMMUNITY_MODULES_URL: 'no address',
+  };
+  writeFileSync(join(folder, 'M.tla'), '---- MODULE M ----\n====\n');
+  writeFileSync(join(folder, 'M.cfg'), 'INIT Init NEXT Next');
+  for (const line of [
+    'model install', 'model install --module M.tla --property P', 'check M.tla --distributed localhost',
+    'check M.tla --tlc 1.8', 'check M.tla --with community',
+  ]) {
+    const { code, stderr } = await cutcheckProcess(line.split(' '), { cwd: folder, env });
+    t.is(code, EXIT.NO_JAVA, line);
+    t.notRegex(stderr, /download/, line);
+  }
+});
+
 inFolder('of two cached builds the official one wins; a failed download mentions proxies', async (t, folder) => {
   const [maven, release] = [{ ...MAVEN, sha256: sha256('fork') }, { ...RELEASE, sha256: sha256('official') }];
   const env = { PATH: join(folder, 'nothing'), XDG_CACHE_HOME: folder, TLA2TOOLS_URL: 'no address' };
