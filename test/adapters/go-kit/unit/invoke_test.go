@@ -31,6 +31,9 @@ type (
 )
 
 func (s pbServer) RotateDEK(_ context.Context, r *pbRequest) (*pbResponse, error) {
+	if r.WrappedNewDek != nil && len(r.WrappedNewDek) == 0 || r.Writers != nil && len(r.Writers) == 0 {
+		panic("proto3 never delivers an empty slice")
+	}
 	return &pbResponse{uint64(r.Purpose), r.Writers, map[uint32][]byte{7: r.WrappedNewDek}, "added"}, s.err
 }
 
@@ -43,6 +46,7 @@ func TestInvoke(t *testing.T) {
 	}{
 		{"RotateDEK", `{"purpose":2,"wrapped_new_dek":"00ff","writers":` + writers + `}`, nil,
 			`{"applied_index":"2","capability_summary":` + writers + `,"wrapped_deks_by_id":{"7":"00ff"}}`},
+		{"RotateDEK", `{"wrapped_new_dek":"","writers":[]}`, nil, `{"applied_index":"0","wrapped_deks_by_id":{"7":""}}`},
 		{"RotateDEK", `{}`, ErrNotLeader, "refused: not-leader"},
 		{"RotateDEK", `{"writers":[{"local_epoch":1}]}`, nil, "a JSON tag for RotateDEK.writers.local_epoch"},
 		{"ResyncSidecar", `{}`, nil, "expected the method ResyncSidecar"},
