@@ -7,7 +7,8 @@
 import { withinBounds } from './bounds.js';
 import { covers, runConfiguration, type RunOptions } from './check.js';
 import type { Configuration } from './configuration.js';
-import { configurations } from './configurations.js';
+import { configurations, NONCE_SEARCHES } from './configurations.js';
+import { checkedBy } from './properties.js';
 import type { TlcResult } from './tlc/result.js';
 import { runOwnModel } from './tlc/run.js';
 
@@ -27,4 +28,17 @@ export async function runQuestion(question: Configuration, options: RunOptions, 
   if (first.verdict !== 'holds' || (first.distinct ?? 0) > SMALL_STATES) return first;
   const second = await withCoverage();
   return { ...second, milliseconds: first.milliseconds + second.milliseconds };
+}
+
+/**
+ * The further searches that `nonce-once` needs. The default bounds of `keys` have room for one write, so it would hold
+ * there even if writes never advanced the counter. A question that chooses its bounds, also by dropping a rule or by
+ * naming a configuration, gets none.
+ */
+export function nonceSearchesOf(question: Configuration): Configuration[] {
+  const { name, model, dropped, bounds } = question;
+  const hasDefaultBounds = name === model && dropped.length === 0 && Object.keys(bounds).length === 0;
+  if (!hasDefaultBounds || !checkedBy(question).includes('nonce-once')) return [];
+  const asks = { invariants: ['nonce-once'] } as const;
+  return NONCE_SEARCHES.map((search) => ({ ...question, bounds: search.bounds, asks, alsoChecks: [] }));
 }

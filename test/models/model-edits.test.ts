@@ -1,14 +1,18 @@
-/** The committed configurations notice a design mistake in any action of the short modules, Barrier and Dispatch. */
+/** The committed and recorded configurations notice design mistakes in the models. */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { configurationText } from '../../conformance/models/configuration.js';
+import { configurations } from '../../conformance/models/configurations.js';
+import { isLiveness, MODEL_NAMES, TLA_NAMES } from '../../conformance/models/models.js';
+import { propertiesOf } from '../../conformance/models/properties.js';
 import { checkedIn, configText, readConfig, type Config } from '../../conformance/models/tlc/config.js';
 import { wordsOfResult } from '../../conformance/models/tlc/expected.js';
 import { runOwnModel } from '../../conformance/models/tlc/run.js';
 import { definitionOf } from '../../docs/book/code/tla-definitions.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withTlc, write } from '../support/with-tlc.js';
-import { EDITS, type Edit } from './model-edits.js';
+import { EDITS, EDITS_BY_ACTION, EDITS_BY_PROPERTY, type Edit } from './model-edits.js';
 
 const root = packageRoot();
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -28,9 +32,10 @@ function editedFile(module: string, { action, within = action, change: [text, re
   return { [definition.module]: read(definition.module).replace(definition.text, () => parts.join(replacement)) };
 }
 
-/** The committed configuration, cut down to the property that the edit breaks and, where that is enough, one call. */
+/** The edit's configuration, cut down to the property that the edit breaks and, where that is enough, one call. */
 function configOf(module: string, { config = module, result, retries }: Edit): Config {
-  const text = read(`tla/${config}.cfg`);
+  const recorded = configurations.find(({ name }) => name === config);
+  const text = recorded === undefined ? read(`tla/${config}.cfg`) : configurationText(recorded);
   const committed = readConfig(retries === true ? text : text.replace('MaxCall = 2', 'MaxCall = 1'));
   if ('harmless' in result) return committed;
   const only = (directive: 'INVARIANT' | 'PROPERTY') =>
@@ -38,9 +43,25 @@ function configOf(module: string, { config = module, result, retries }: Edit): C
   return new Map([...committed, only('INVARIANT'), only('PROPERTY')]);
 }
 
-for (const [module, edits] of Object.entries(EDITS)) {
-  test(`${module}: each action has an edit, which fits its text and names a committed property`, (t) => {
+for (const [module, edits] of Object.entries(EDITS_BY_ACTION)) {
+  test(`${module}: each action has an edit`, (t) => {
     t.deepEqual([...new Set(edits.map(({ action }) => action))].sort(), actionsOf(module).sort());
+  });
+}
+
+for (const [module, edits] of Object.entries(EDITS_BY_PROPERTY)) {
+  test(`${module}: an edit or a dropped rule breaks each safety property`, (t) => {
+    const model = MODEL_NAMES.find((name) => name === module.toLowerCase())!;
+    const byRules: string[] = configurations.filter((one) => one.model === model && one.dropped.length > 0)
+      .flatMap(({ expects }) => typeof expects === 'object' ? [expects.breaks] : []);
+    const byEdits = edits.flatMap(({ result }) => 'breaks' in result ? [result.breaks] : []);
+    const safety = propertiesOf(model).filter((id) => !isLiveness(id));
+    t.deepEqual(safety.filter((id) => !byRules.includes(id) && !byEdits.includes(TLA_NAMES[id])), []);
+  });
+}
+
+for (const [module, edits] of Object.entries(EDITS)) {
+  test(`${module}: each edit fits its text, and names a property of its configuration`, (t) => {
     for (const edit of edits) {
       t.notThrows(() => editedFile(module, edit));
       t.not(checkedIn(configOf(module, edit)).length, 0, edit.mistake);

@@ -7,7 +7,7 @@ export interface Edit {
   /** A text that occurs once in the action's definition, or in that of `within`, and what replaces it. */
   readonly change: readonly [text: string, replacement: string];
   readonly within?: string;
-  /** The `.cfg` file, if it is not named after the module. */
+  /** The `.cfg` file, if it is not named after the module, or a recorded configuration such as `keys/exhaustive`. */
   readonly config?: string;
   /** The mistake shows only with a second call. */
   readonly retries?: true;
@@ -146,8 +146,52 @@ const DISPATCH = [
   breaks('AppliedInOrder', 'Install', 'keeps the log that the snapshot covers', ['!.base = s', '!.base = @']),
 ];
 
-/** By the name of the module. */
-export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
+const KEYS = [
+  breaks('NonceOnce', 'Write', 'never advances the nonce counter', ['@ + 1', '@'],
+    { config: 'keys/repaired-leads-twice' }),
+  breaks('NonceOnce', 'Elect', 'resets the nonce counter', ['leads = TRUE', 'leads = TRUE, ![n].counted = 0'],
+    { config: 'keys/repaired-leads-twice' }),
+  breaks('NonceOnce', 'Install', 'resets the nonce counter, and keeps the epoch',
+    ['ELSE done', 'ELSE [done EXCEPT !.counted = 0]'],
+    { within: 'WithMemory', config: 'keys/repaired-installs-between-terms' }),
+  breaks('EpochNotReused', 'Restart', 'keeps the epoch',
+    ['RaisedAbove(r.held[r.active], r.row[r.active])', 'r.held[r.active]'], { within: 'StartedFrom' }),
+];
+
+const INSTALL = [
+  breaks('AppliedInOrder', 'InstallStep', 'keeps the copy of the snapshot', [', !.copy = FALSE', ''],
+    { within: 'Done' }),
+  breaks('I13_NoSealedBytes', 'InstallStep', 'does not load the cutover index', ['|-> N', '|-> memory.recorded']),
+  breaks('I2_NoHalt', 'Restart', 'ignores the copy of the snapshot', [tla`~disk.copy /\ `, '']),
+  breaks('PayloadsApplied', 'Apply', 'stops after the cutover entry',
+    ['disk.applied < disk.last', tla`disk.applied < disk.last /\ memory.recorded = None`]),
+];
+
+const MEMBERS = [
+  breaks('PayloadsApplied', 'Apply', 'stops after the cutover entry', onlyIf('node[n].applied = 0')),
+  breaks('AppliedInOrder', 'Apply', 'jumps to the end of the log', ['@ + 1', 'Len(log)']),
+  breaks('WritesResume', 'Write', 'accepts no write during a join', ['log # <<>>', tla`log # <<>> /\ joining = {}`]),
+];
+
+const GROUPS = [
+  breaks('I2_NoHalt', 'Write', 'never encrypts', ['Recorded(n, g) # None', 'FALSE']),
+  breaks('I13_NoSealedBytes', 'Write', 'encrypts after the cutover of another group',
+    ['Recorded(n, g)', 'Recorded(n, "a")']),
+  breaks('WritesResume', 'Write', 'accepts no write after the cutover', onlyIf('Recorded(n, g) = None')),
+  breaks('PayloadsApplied', 'Apply', 'stops after the cutover entry', onlyIf('Recorded(n, g) = None')),
+  breaks('AppliedInOrder', 'Apply', 'jumps to the end of the log', ['i, !.recorded', 'Len(log[g]), !.recorded']),
+  breaks('I3_SameMode', 'Restart', 'loses the cutover index of one group',
+    ['![n].status', '![n].recorded["b"] = None, ![n].status']),
+];
+
+/** These modules have an edit for each action. */
+export const EDITS_BY_ACTION = {
   QuiescenceBarrier: QUIESCENCE_BARRIER, DispatchSafety: DISPATCH_SAFETY, RepairedBarrier: REPAIRED_BARRIER,
   Barrier: BARRIER, Dispatch: DISPATCH,
 };
+
+/** These have an edit for each safety property that no dropped rule breaks. */
+export const EDITS_BY_PROPERTY = { Keys: KEYS, Install: INSTALL, Members: MEMBERS, Groups: GROUPS };
+
+/** By the name of the module. */
+export const EDITS: Readonly<Record<string, readonly Edit[]>> = { ...EDITS_BY_ACTION, ...EDITS_BY_PROPERTY };
