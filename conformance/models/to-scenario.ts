@@ -39,22 +39,31 @@ const DAMAGE: Readonly<Record<string, string>> = {
 };
 
 /** The title is a condition: a store that fails the scenario may have another bug than the one that the model had. */
-function titleOf({ design, dropped, breaks }: KeptTrace): string {
+function titleOf({ design, dropped, breaks }: KeptTrace, module: string | undefined): string {
+  const damage = DAMAGE[breaks] ?? `${breaks} is violated`;
+  if (module !== undefined) {
+    const without = dropped.length === 0 ? '' : ` without ${dropped.join(' and ')}`;
+    return `A counterexample of your model ${module}${without}, in which ${damage}`;
+  }
   const mistake = dropped.map((rule) => rules[rule].wrong).join(' and ') || `follows the design "${design}"`;
-  return `A model's counterexample: if a node ${mistake}, then ${DAMAGE[breaks] ?? `${breaks} is violated`}`;
+  return `A model's counterexample: if a node ${mistake}, then ${damage}`;
 }
 
-/** @throws InputError for a run that no scenario can give */
-export function toScenario(trace: KeptTrace): ScenarioFile {
+/**
+ * @param module the user's own module, if the counterexample is from one. Its edits may be the cause, so the scenario
+ * blames no bundled design or finding.
+ * @throws InputError for a run that no scenario can give
+ */
+export function toScenario(trace: KeptTrace, module?: string): ScenarioFile {
   const { model, design, dropped } = trace;
-  const hole = holesOf(dropped[0]);
+  const hole = module === undefined ? holesOf(dropped[0]) : [];
   const { level, ...made } = model === 'dispatch' ? dispatchSteps(trace) : cutoverSteps(trace);
   // No leader appends a wrapped second cutover entry, so stores may differ in whether it closes a follower's gate.
   const isValidated = !dropped.includes('first-cutover-wins');
   return {
     $schema: 'urn:cutcheck:schema:scenario:1',
     id: `${FROM_MODELS}/${dropped.length === 0 ? design : dropped.join('-and-')}`,
-    title: titleOf(trace),
+    title: titleOf(trace, module),
     level, since: '0.3.0',
     ...hole.length > 0 && { hole: [...hole] },
     ...isValidated && { model: 'cutover' },

@@ -10,6 +10,7 @@ import { configText, readConfig } from '../../conformance/models/tlc/config.js';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
 import { COMMUNITY, PRE_RELEASE } from '../../conformance/models/tlc/libraries.js';
+import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { jarOf } from '../support/jar-file.js';
 import { ALONE } from '../support/only-loopback.js';
 import { blocksOf } from '../support/page-blocks.js';
@@ -73,12 +74,29 @@ withTlc("an edited module gets neither the bundled model's advice nor its scenar
   t.regex(refused, /expected a rule that Dispatch\.tla [^]*exit 2$/);
   t.notRegex(holds + refused, /cutcheck model \w/);
 
+  const scenario = ask('--drop strict-greater --to-scenario');
+  t.regex(scenario, /"title": "A counterexample of your model Dispatch\.tla without strict-greater, [^]*exit 1$/);
+
   const forget = String.raw`Forget(n) == node' = [node EXCEPT ![n].recorded = None]
   /\ UNCHANGED <<leaders, terms, log, call, committed, deaths>>
 Next ==
     \/ \E n \in Node : Forget(n)`;
   write(folder, { 'Dispatch.tla': bundled.replace(/^Next ==/m, forget) });
   t.regex(ask('--to-scenario'), /--to-scenario: expected .* got others from Dispatch\.tla[^]*exit 2$/);
+});
+
+withTlc('a counterexample that ends without a leader becomes a scenario', async (t, folder) => {
+  const printed = run(folder, cutcheck('model cutover --drop startup-init --to-scenario'));
+  write(folder, { 'mine/from-models/startup-init.json': printed.replace(/exit 1$/, '') });
+  const play = cutcheck('run --scenarios mine --run extra/** --jobs 1 --slow 10');
+  t.regex(run(folder, play), /exit 0$/);
+  t.regex(run(folder, [...play, '--', ...mutantCommand('without-startup-init')]), /FAIL [^]*exit 1$/);
+});
+
+withTlc('the default search of keys catches a nonce counter that never advances', async (t, folder) => {
+  const bundled = readFileSync(join(MODULES, 'Keys.tla'), 'utf8');
+  write(folder, { 'Keys.tla': bundled.replace('![n].counted = @ + 1', '![n].counted = @') });
+  t.regex(run(folder, cutcheck('model keys --module Keys.tla --workers 1')), /breaks nonce-once [^]*exit 1$/);
 });
 
 withTlc('cutover takes I11 and I12, and they can fail there', async (t, folder) => {
