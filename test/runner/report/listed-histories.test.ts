@@ -24,13 +24,14 @@ const planned = (required: boolean): PlannedCheck =>
 /** A whole run in which the invariant breaks in these cases. */
 function reportWith(list: string, failing: readonly string[], { required = true, records = false } = {}) {
   const failure = { kind: 'answer', expected: 'a', got: 'b' } as const;
+  const checks = [planned(required)];
   return reportOf(tally([
     {
       type: 'run', schema: 1, suite: '0.17.0', digest: '', profile: 'proposal', seed: '', slow: 1, at: '', command: [],
       again: { options: [], command: null }, selection: { run: [], skip: [], fail_fast: false },
       baseline: listForRun(parseBaseline('known.txt', list, [CHECK]), records),
     },
-    { type: 'plan', level: 'L2', checks: [planned(required)], required_clauses: [], unjudged: [], not_ours: 0, notes: [] },
+    { type: 'plan', level: 'L2', checks, required_clauses: [], unjudged: [], not_ours: 0, notes: [] },
     { type: 'verdict', check: CHECK, case: 's/z', verdict: 'passed' },
     ...failing.map((id): RunEvent => ({ type: 'verdict', check: CHECK, case: id, verdict: 'failed', failure })),
     { type: 'explored', notes: [], histories: 8 },
