@@ -32,7 +32,7 @@ function summaryOf({ tallied, report }: Awaited<ReturnType<typeof runReference>>
 test.serial('the summary names the earliest stage, whole and with an "if", and then the first cause', async (t) => {
   const run = ['h13a', 'h2', 'h6-time-out', 'n6'].map((name) => `holes/${name}/*`);
   const played = await runReference(PUBLISHED, { run: ['barrier/six-steps/*', 'cutover/recorded/*', ...run] });
-  t.is(/Failed scenarios.*(?=, then run)/.exec(summaryOf(played))?.[0], [
+  t.is(/Failed scenarios.*(?=, rebuild)/.exec(summaryOf(played))?.[0], [
     'Failed scenarios test stage 1 of the repairs: repair/append-rule, repair/switch-by-apply, repair/copies-apart.',
     'If your store lacks any of these, first add whole stages in order, with --profile repaired.',
     'Some repairs do harm alone: see "cutcheck book spec/repair/README.md".',

@@ -45,8 +45,8 @@ test.serial('a store with a basic bug is told of its harm, and of no known flaw 
   ];
   for (const [mutant = '', ...run] of runs) {
     for (const text of await outputsOf(['--mutant', mutant], run)) {
-      t.notRegex(text, /known flaw|\b[HN]\d+[a-z]?\b|repair:/, mutant);
-      t.regex(text, /fails a cutover without faults \(\S+\)\. In the scenarios of known flaws, a replica halted \(holes\//, mutant);
+      t.notRegex(text, /(\d|the) known flaw|\b[HN]\d+[a-z]?\b|repair:/, mutant);
+      t.regex(text, /without faults \(\S+\)\. In the scenarios of known flaws, a replica halted \(holes\//, mutant);
     }
   }
 });
@@ -55,7 +55,7 @@ test('the published design and its implementation are told which scenarios of fl
   const run = [...BASIC, 'holes/{h2,h5}/*', 'gate/ends-with-the-term/*'];
   for (const composition of ['proposal', 'upstream']) {
     for (const text of await outputsOf(['--composition', composition], run)) {
-      t.regex(text, /repair: Atomically .*This store fails the scenarios of 2 known flaws/);
+      t.regex(text, /repair: A leader makes two checks.*This store fails the scenarios of 2 known flaws/);
       t.notRegex(text, /store has|in this store|may be the cause/);
     }
   }

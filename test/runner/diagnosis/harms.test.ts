@@ -84,7 +84,7 @@ test('a closed gate has the title of H12 only after a call was cancelled after i
     const run = [pattern];
     const options = { run, profile, library: suiteOfRun(suite, { run }).library, start: filtered(fault), jobs: 1 };
     const { report } = await runReference(['--composition', 'upstream'], options);
-    return report.causes?.map(({ finding }) => /tested by the scenario of (\w+)/.exec(finding ?? '')?.[1]);
+    return report.causes?.map(({ finding }) => /with this symptom tests (\w+)/.exec(finding ?? '')?.[1]);
   };
   t.deepEqual(await signsIn('repaired', 'tables/waits/call-proposed/cancel/*'), ['H12']);
   t.deepEqual(await signsIn('proposal', 'gate/ends-with-the-term/*'), [undefined]);

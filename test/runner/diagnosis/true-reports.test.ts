@@ -8,7 +8,7 @@ import { storyOf } from '../../../conformance/runner/diagnosis/story.js';
 import { labelWords } from '../../../conformance/suite/scenarios/label-words.js';
 import type { Step } from '../../../conformance/suite/scenarios/schema.js';
 import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';
-import { delaying } from '../../support/alternatives/admin-wrappers.js';
+import { delaying, refusal, replying } from '../../support/alternatives/admin-wrappers.js';
 import { CUTOVER_RPC, elect, may, on, start, sync } from '../../support/alternatives/histories.js';
 import { playHistory } from '../../support/alternatives/variant.js';
 import { runReference, suite } from '../../support/reference-run.js';
@@ -104,6 +104,16 @@ for (const [title, [steps, ending]] of Object.entries(ENDINGS)) {
     t.regex(storyOf(followed, played, steps.length).map(({ says }) => says).join(' '), ending);
   });
 }
+
+test.serial('a story does not say that a member reports if it replies with an error', async (t) => {
+  const wrap = replying((next, rpc) => rpc === 'GetCapability' ? refusal('not-leader') : next);
+  const steps: Step[] = [
+    ...lead, { on: 'n2', op: 'open' }, { on, op: 'members', voters: [on, 'n2'] }, ...CUTOVER_RPC.slice(-1),
+    { on, op: 'capability', call: 'call' },
+  ];
+  const { followed, played } = await playHistory([{ wrap }], steps);
+  t.regex(storyOf(followed, played, steps.length).at(-1)?.says ?? '', /^n1 probes n2\. n2 replies with an error/);
+});
 
 test('calls of different kinds never share a letter', (t) => {
   const calls = ['a', 'b', 'c', 'd', 'e'];
