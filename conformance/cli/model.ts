@@ -12,7 +12,7 @@ import { checkAll, runConfiguration, wordsOf, type Checked } from '../models/che
 import { readableConfigurationText } from '../models/configuration.js';
 import { configurations, keepsTrace, type Planned } from '../models/configurations.js';
 import { MODEL_NAMES, models, TLA_NAMES } from '../models/models.js';
-import { runQuestion, SMALL_STATES } from '../models/question-run.js';
+import { nonceSearchesOf, runQuestion, SMALL_STATES } from '../models/question-run.js';
 import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
 import { followUpsOf, whyItHolds } from '../models/rule-evidence.js';
 import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
@@ -265,12 +265,14 @@ async function ask(name: string, options: Options): Promise<void> {
   }));
   // A rule's own property may be one that only another model states.
   const exhaustive = result.verdict === 'holds' && distributed === undefined && options.toScenario !== true;
-  const followUps = exhaustive && options.property === undefined && options.module === undefined
-    ? followUpsOf(question) : [];
+  const ofRules = options.property === undefined && options.module === undefined ? followUpsOf(question) : [];
+  const followUps = exhaustive ? [...ofRules, ...nonceSearchesOf(question)] : [];
   for (const followUp of followUps) {
-    const other = await withSignals((signal) => runConfiguration(followUp, { signal }));
+    const other = await withSignals((signal) => runConfiguration(followUp, { workers: 1, signal }));
     if (other.verdict === 'holds') continue;
-    tell(`the model ${question.model} does not state the property of the dropped rule; ${followUp.model} checks it`);
+    if (ofRules.includes(followUp)) {
+      tell(`the model ${question.model} does not state the property of the dropped rule; ${followUp.model} checks it`);
+    }
     return tellAnswer({ question: followUp, result: other }, [], options);
   }
   tellAnswer({ question, result: simulates ? simulationResult(result) : result }, followUps, options);
