@@ -146,5 +146,6 @@ function checkTookEffect(reported: bigint, { moment, effective, watched, found }
   if (cutover === reported) return;
   const truth = cutover === null ? `no cutover has taken effect on ${moment.node}` : `the cutover is at ${cutover}`;
   const got = `the call reports success with the index ${reported}, but ${truth}`;
-  found('I11', 'success only with the index of a cutover that has taken effect', got, 'false-success', FALSE_SUCCESS_SINCE);
+  const expected = 'success only with the index of a cutover that has taken effect';
+  found('I11', expected, got, 'false-success', FALSE_SUCCESS_SINCE);
 }
