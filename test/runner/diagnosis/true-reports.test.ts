@@ -81,7 +81,8 @@ const waitingWrite: Step =
 
 /** A history, and the end of its story if the last step fails. */
 const ENDINGS: Readonly<Record<string, readonly [readonly Step[], RegExp]>> = {
-  'omits steps on a call that has returned': [[...CUTOVER_RPC, cancel, poll, cancel, tick], /returns [^.]*\. 1 second/],
+  'omits steps on a call that has returned':
+    [[...CUTOVER_RPC, cancel, poll, cancel, tick], /in the barrier\. The operator cancels [^.]*\. 1 second/],
   'keeps such a step if the check fails there': [[...CUTOVER_RPC, cancel, poll], /call has already returned [^.]*\.$/],
   'does not call a waiting write accepted': [[...lead, waitingWrite], /gets a client write, and lets it wait\.$/],
   'says that an armed fault has hit no write':
