@@ -70,7 +70,7 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'pasts/each/*/high-indexes/same-state':
     variant(before('base_node.go', 'n.lease = n.state.Snapshot.Lease', 'n.state.Applied &= 0xff')),
   'payloads/*/writes': leavesUnwrapped('len(payload) == 0'),
-  'payloads/client-write/writes': leavesUnwrapped('bytes.Equal(payload, []byte{7})'),
+  'payloads/client-write/writes': leavesUnwrapped('bytes.HasPrefix(payload, []byte{0xff})'),
   'waits/rpc-behind-an-entry/{rotation,registration,storage-cutover}/answered': variant(
     before('6e1_admin.go', 'switch call.RPC {', `if n.hasPendingKeyEntry() {
       return adminResult{}, n.awaitEarlierEntries(ctx) }`)),

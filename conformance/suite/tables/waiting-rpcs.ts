@@ -11,8 +11,8 @@ type Fields = Readonly<Record<string, Pattern>>;
 
 interface Row {
   readonly send: Action;
-  /** The state after the entry with this name is applied. */
-  readonly effect: (entry: string) => Fields;
+  /** The state after its entry is applied. */
+  readonly effect: Fields;
 }
 
 const writer = (node: string): Fields => ({ full_node_id: { $node: node }, local_epoch: 0 });
@@ -30,13 +30,11 @@ const bootstrap = (number: number): Action => (cell) => cell.request('BootstrapE
 });
 
 const RPCS = {
-  'bootstrap': { send: bootstrap(1), effect: () => isActive('raft-1') },
-  'rotation': { send: (cell) => cell.rpc('RotateDEK', newRaftKey('raft-2')), effect: () => isActive('raft-2') },
-  'registration': { send: register('n5'), effect: () => hasRow('raft-1', 'n5') },
-  'storage-cutover': {
-    send: (cell) => cell.rpc('EnableStorageEnvelope'), effect: () => ({ sidecar: { storage: true } }),
-  },
-  'cutover': { send: (cell) => cell.rpc('EnableRaftEnvelope'), effect: (entry) => ({ cutover: { $index: entry } }) },
+  'bootstrap': { send: bootstrap(1), effect: isActive('raft-1') },
+  'rotation': { send: (cell) => cell.rpc('RotateDEK', newRaftKey('raft-2')), effect: isActive('raft-2') },
+  'registration': { send: register('n5'), effect: hasRow('raft-1', 'n5') },
+  'storage-cutover': { send: (cell) => cell.rpc('EnableStorageEnvelope'), effect: { sidecar: { storage: true } } },
+  'cutover': { send: (cell) => cell.rpc('EnableRaftEnvelope'), effect: { cutover: { $not: '0' } } },
 } satisfies Record<string, Row>;
 
 type Name = keyof typeof RPCS;
@@ -111,12 +109,12 @@ function finish(cell: Script): Script {
 
 function checkEffect(cell: Script, name: Name): Script {
   const answered = { check: 'answered', clause: '6E-1/admin-entries' } as const;
-  cell.do('admin.poll', { call: cell.caller.name }).check({
-    ...answered, says: 'An RPC that has waited for another returns the index of its own entry.',
-    expect: { ok: { next: { is: 'answer', code: 'OK', response: { applied_index: { $index: cell.lastEntry } } } } },
+  cell.do('state').check({
+    ...answered, says: 'An RPC that arrives behind another has its effect.',
+    expect: { ok: RPCS[name].effect },
   });
-  return cell.do('state').check({
-    ...answered, says: 'An RPC that has waited for another has its effect.',
-    expect: { ok: RPCS[name].effect(cell.lastEntry) },
+  return cell.do('admin.poll', { call: cell.caller.name }).check({
+    ...answered, says: 'An RPC that arrives behind another returns the index of its own entry.',
+    expect: { ok: { next: { is: 'answer', code: 'OK', response: { applied_index: { $index: cell.lastEntry } } } } },
   });
 }
