@@ -26,6 +26,7 @@ const forgetsAt = (file: string, text: string, condition = 'true'): JudgeVariant
   before('repair_append_rule.go', 'if matches(payload) {', 'if uint64(e.Index) <= n.forgotten { continue }'));
 
 const leavesUnwrapped = (condition: string): JudgeVariant => variant(
+  before('repair_append_rule.go', 'return n.checkAppliesCleanly(', 'return nil'),
   before('6e2_wrap.go', 'nonce, err := n.nextNonce()', `if ${condition} { return payload, n.sidecar.Active.Raft, nil }`));
 
 /** By the checks that each must fail, without `tables/`. */
@@ -70,7 +71,7 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'pasts/each/*/high-indexes/same-state':
     variant(before('base_node.go', 'n.lease = n.state.Snapshot.Lease', 'n.state.Applied &= 0xff')),
   'payloads/*/writes': leavesUnwrapped('len(payload) == 0'),
-  'payloads/client-write/writes': leavesUnwrapped('bytes.HasPrefix(payload, []byte{0xff})'),
+  'payloads/*/halts': leavesUnwrapped('bytes.Equal(payload, []byte{7})'),
   'waits/rpc-behind-an-entry/{rotation,registration,storage-cutover}/answered': variant(
     before('6e1_admin.go', 'switch call.RPC {', `if n.hasPendingKeyEntry() {
       return adminResult{}, n.awaitEarlierEntries(ctx) }`)),

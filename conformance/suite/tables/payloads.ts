@@ -39,11 +39,11 @@ export const payloadCells = (): Cell[] => (Object.keys(SOURCES) as Source[]).map
 
 function proposeEach(source: Source): Script {
   const cell = new Script().start().elect().sync().encrypt();
-  const propose = (what: string, hex: string): Script => cell.tryPropose(source, { hex }).check({
-    check: 'writes', clause: '6E-2/wrap-switch', says: `After the cutover, the leader wraps or refuses ${what}.`,
+  const propose = (check: 'writes' | 'halts', what: string, hex: string) => cell.tryPropose(source, { hex }).check({
+    check, clause: '6E-2/wrap-switch', says: `After the cutover, the leader wraps or refuses ${what}.`,
     any_of: [{ refused: 'any' }, { ok: { form: 'sealed' } }],
   });
-  for (const [what, hex] of Object.entries(HARMLESS)) propose(what, hex).sync();
-  for (const [what, hex] of Object.entries(HALTING)) propose(what, hex);
+  for (const [what, hex] of Object.entries(HARMLESS)) propose('writes', what, hex).sync();
+  for (const [what, hex] of Object.entries(HALTING)) propose('halts', what, hex);
   return cell;
 }
