@@ -4,7 +4,7 @@
  * A store may cache whether its log has such an entry. A later event could correct that cache, so n1 is elected after
  * each event, and must refuse proposals.
  */
-import { cutover, rotation, writes } from './entries.js';
+import { cutover, registration, rotation, writes } from './entries.js';
 import type { Past, PastScript } from './past-script.js';
 import { MAY_REFUSE, type Script } from './script.js';
 
@@ -37,19 +37,21 @@ function logEvents(cell: PastScript): void {
 /** Here n1 appends the cutover entry itself. */
 function compactions(cell: PastScript): void {
   cell.elect().sync().propose().sync().call().until('proposed').cancel();
+  cell.when = 'A minute after a cancelled cutover call';
+  cell.do('tick', { ms: 60_000 }).refusesBehindCutover();
   refusesAfter(cell.stepDown().do('compact'), 'a compaction up to its own cutover entry');
   refusesAfter(cell.restart(), 'a restart with the cutover entry first in its log');
 }
 
 function installs(cell: PastScript): void {
   const at = cell.firstUncommitted;
-  cell.send({ ...writes('below', 3), pending: pending(cell) }).replicate();
-  const term = cell.term;
-  refusesAfter(cell.do('append', { entries: ['below-1', 'below-2', 'below-3', 'pending'], at, term }), 'a repeated append');
+  const entries = { registration: registration('raft'), ...writes('below', 3), pending: pending(cell) };
+  cell.send(entries).replicate();
+  refusesAfter(cell.do('append', { entries: Object.keys(entries), at, term: cell.term }), 'a repeated append');
   refusesAfter(truncateTail(cell), 'a truncation directly above the cutover entry');
 
   cell.stepDown().do('commit', { to: 'pending' }).elect().do('apply', { to: 'below-1' });
-  cell.when = 'After an apply below the committed cutover entry';
+  cell.when = 'After applying a key entry and a write below the committed cutover entry';
   cell.refusesBehindCutover();
 
   cell.stepDown().do('snapshot.take', { snapshot: 'own' }).do('snapshot.install', { snapshot: 'own', ...MAY_REFUSE });
