@@ -83,10 +83,10 @@ function fieldsExpectedIn(scenario: Scenario, profile: Profile): string[] {
   const required = scenarioChecks(scenario).filter((check) => ['both', profile].includes(check.profile));
   return scenario.steps.flatMap((step) => checksOf(step).flatMap((spec) => {
     if (!('call' in step) || !required.some((check) => check.spec.check === spec.check)) return [];
-    const request = scenario.steps.find((one) => 'rpc' in one && one.call === step.call) as { rpc?: string } | undefined;
+    const [rpc] = scenario.steps.flatMap((one) => 'rpc' in one && one.call === step.call ? one.rpc : []);
     const expected = (profile === 'proposal' ? spec.under_proposal : undefined) ?? spec.expect;
     const { response = {} } = (expected as { ok?: { next?: { response?: object } } } | undefined)?.ok?.next ?? {};
-    return Object.entries(response).filter(([, value]) => excludesZero(value)).map(([name]) => `${request?.rpc} ${name}`);
+    return Object.entries(response).filter(([, value]) => excludesZero(value)).map(([name]) => `${rpc} ${name}`);
   }));
 }
 

@@ -7,7 +7,7 @@ const variant = goVariants([['past.go', null, `package main
   func (n *node) isCompacted() bool { return n.log.SnapshotIndex > 0 }
   func (n *node) isOpen() bool { return n.gateOpen(sourceUser) }
   func (n *node) warn(request []byte) { _ = os.WriteFile(n.disk.path("server.log"), request, 0o600) }`],
-before('base_node.go', '// As on disk.', 'forgotten, asking uint64')]);
+  before('base_node.go', '// As on disk.', 'forgotten, asking uint64; firstKeys map[string]cutcheck.Hex')]);
 
 const onceCompacted = (file: string, text: string, code: string, node = 'n'): JudgeVariant =>
   variant(before(file, text, `if ${node}.isCompacted() { ${code} }`));
@@ -27,7 +27,8 @@ const forgetsAt = (file: string, text: string, condition = 'true'): JudgeVariant
 
 const leavesUnwrapped = (condition: string): JudgeVariant => variant(
   before('repair_append_rule.go', 'return n.checkAppliesCleanly(', 'return nil'),
-  before('6e2_wrap.go', 'nonce, err := n.nextNonce()', `if ${condition} { return payload, n.sidecar.Active.Raft, nil }`));
+  before('6e2_wrap.go', 'nonce, err := n.nextNonce()',
+    `if ${condition} { return payload, n.sidecar.Active.Raft, nil }`));
 
 /** By the checks that each must fail, without `tables/`. */
 export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
@@ -36,16 +37,16 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'pasts/*/*/replica/refused': onceCompacted('repair_snapshot.go', 'theirs, ours :=', 'return nil'),
   'pasts/*/*/replica/halts':
     onceCompacted('6e2_apply_hook.go', 'return nil, false, because(errUnwrapFailed', 'return nil, false, nil'),
-  'pasts/*/*/{leader,admin}/refused': onceCompacted('repair_append_rule.go', 'next := n.state', 'return nil'),
+  'pasts/!(deposed)/*/{leader,admin}/refused': onceCompacted('repair_append_rule.go', 'next := n.state', 'return nil'),
   'pasts/*/encrypted/{leader,cutover}/not-due': onceCompacted('repair_append_rule.go', 'var dueKey', 'return nil'),
-  'pasts/*/plaintext/*/{not-due,transfer}':
+  'pasts/!(deposed)/plaintext/*/{not-due,transfer}':
     onceCompacted('repair_append_rule.go', 'for _, e := range n.log.between(', 'return false'),
-  'pasts/*/*/admin/{reports,joins,members}':
+  'pasts/!(deposed)/*/admin/{reports,joins,members}':
     onceCompacted('base_join.go', 'return slices.ContainsFunc(keys', 'return false'),
   'pasts/*/plaintext/admin/reports':
     variant(before('6e1_sidecar_reports.go', 'response.PurposesByID =', 'response.StorageEnvelopeCutoverIndex = nil')),
-  'pasts/*/*/admin/identity': onceCompacted('repair_admin.go', 'collides := func', 'return false'),
-  'pasts/*/*/admin/answered':
+  'pasts/!(deposed)/*/admin/identity': onceCompacted('repair_admin.go', 'collides := func', 'return false'),
+  'pasts/!(deposed)/*/admin/answered':
     onceCompacted('6e1_admin.go', 'return n.state.StorageCutover != 0', 'return false'),
   'pasts/*/plaintext/cutover/{answered,writes}':
     onceCompacted('6e1_cutover_entry.go', 'return cutcheck.Change{', 'proposer.Key = n.state.Keys[0]'),
@@ -53,7 +54,7 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
     'return cutcheck.EnableResponse{AppliedIndex: n.log.SnapshotIndex, WasAlreadyActive: true}'),
   'pasts/*/*/cutover/identity': onceCompacted('repair_evidence.go', 'owners := map', 'return nil'),
   'pasts/*/*/cutover/epoch': onceCompacted('6e1_capability.go', 'behindItsRow :=', 'row.LastSeen = 0'),
-  'pasts/*/*/*/evidence': onceCompacted('repair_evidence.go', 'return canTakeKeys(r) &&', 'return true'),
+  'pasts/!(deposed)/*/*/evidence': onceCompacted('repair_evidence.go', 'return canTakeKeys(r) &&', 'return true'),
   'second-rpc/{cancelled,refused,stale,cancelled-and-stale}/*/{members,settled}':
     afterWaiting('response.AppliedIndex, err = n.runBarrier(ctx, &cutoverCall{}, reached); return response, err'),
   'second-rpc/{applied,stale}/*/answered': afterWaiting('for ctx.Err() == nil { n.askMembers(ctx, n.configuration) }'),
@@ -62,6 +63,8 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
     forgetsAt('base_log.go', 'log := n.log\n', 'uint64(entries[0].Index) <= n.log.lastIndex()'),
   'pasts/{install,resync}/*/pending-cutover/{not-due,transfer}': forgetsAt('base_snapshot.go', 'staged := n.state'),
   'pasts/restart/*/pending-cutover/{not-due,transfer}': forgetsAt('base_snapshot.go', 'next.Snapshot = n.header()'),
+  'pasts/deposed/*/admin/reports': variant(before('6e1_sidecar_reports.go', 'response.PurposesByID =',
+    'if n.firstKeys == nil { n.firstKeys = response.WrappedDeksByID }; response.WrappedDeksByID = n.firstKeys')),
   'pasts/deposed/*/pending-cutover/not-due': variant(
     before('repair_append_rule.go', 'if matches(payload) {', 'if uint64(e.Index) > n.state.Applied+256 { break }')),
   'pasts/*/*/refused-snapshots/same-state': variant(before('base_snapshot.go', 'if uint64(args.Index) <= n.state',
@@ -89,6 +92,10 @@ export const INVARIANT_MISTAKES: Readonly<Record<string, readonly [string, strin
     onceCompacted('repair_append_rule.go', 'var dueKey', 'if p.key == 0 && n.wrap { return nil }')],
   'reports a stale cutover entry as applied, once compacted': ['i11', 'tables/pasts/install/plaintext/leader',
     onceCompacted('6e2_barrier.go', 'return 0, errCutoverKeyStale', 'return p.index, nil')],
+  'unwraps only with the active key at its start': ['i2', 'tables/last-entry/write/rotating/restart',
+    variant(before('repair_start_up.go', 'payload, _, err := n.plaintext(e)', `_, body, _ := decodeProposal(e)
+      active := keyStore{n.sidecar.Active.Raft: n.keys[n.sidecar.Active.Raft]}
+      if _, err := active.unwrap(body); errors.Is(err, errKeyNotLoaded) { return true }`))],
   'logs a write that its append rule refuses': ['i15', 'intake/nothing-readable',
     variant(before('repair_append_rule.go', 'return errFormNotDue', 'n.warn(p.payload)'))],
   'logs a write that it cannot wrap': ['i15', 'intake/nothing-readable',
