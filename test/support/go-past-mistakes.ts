@@ -37,16 +37,17 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'pasts/*/*/replica/refused': onceCompacted('repair_snapshot.go', 'theirs, ours :=', 'return nil'),
   'pasts/*/*/replica/halts':
     onceCompacted('6e2_apply_hook.go', 'return nil, false, because(errUnwrapFailed', 'return nil, false, nil'),
-  'pasts/!(deposed)/*/{leader,admin}/refused': onceCompacted('repair_append_rule.go', 'next := n.state', 'return nil'),
+  'pasts/{install,re*}/*/{leader,admin}/refused':
+    onceCompacted('repair_append_rule.go', 'next := n.state', 'return nil'),
   'pasts/*/encrypted/{leader,cutover}/not-due': onceCompacted('repair_append_rule.go', 'var dueKey', 'return nil'),
-  'pasts/!(deposed)/plaintext/*/{not-due,transfer}':
+  'pasts/{install,re*}/plaintext/*/{not-due,transfer}':
     onceCompacted('repair_append_rule.go', 'for _, e := range n.log.between(', 'return false'),
-  'pasts/!(deposed)/*/admin/{reports,joins,members}':
+  'pasts/{install,re*}/*/admin/{reports,joins,members}':
     onceCompacted('base_join.go', 'return slices.ContainsFunc(keys', 'return false'),
   'pasts/*/plaintext/admin/reports':
     variant(before('6e1_sidecar_reports.go', 'response.PurposesByID =', 'response.StorageEnvelopeCutoverIndex = nil')),
-  'pasts/!(deposed)/*/admin/identity': onceCompacted('repair_admin.go', 'collides := func', 'return false'),
-  'pasts/!(deposed)/*/admin/answered':
+  'pasts/{install,re*}/*/admin/identity': onceCompacted('repair_admin.go', 'collides := func', 'return false'),
+  'pasts/{install,re*}/*/admin/answered':
     onceCompacted('6e1_admin.go', 'return n.state.StorageCutover != 0', 'return false'),
   'pasts/*/plaintext/cutover/{answered,writes}':
     onceCompacted('6e1_cutover_entry.go', 'return cutcheck.Change{', 'proposer.Key = n.state.Keys[0]'),
@@ -54,7 +55,7 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
     'return cutcheck.EnableResponse{AppliedIndex: n.log.SnapshotIndex, WasAlreadyActive: true}'),
   'pasts/*/*/cutover/identity': onceCompacted('repair_evidence.go', 'owners := map', 'return nil'),
   'pasts/*/*/cutover/epoch': onceCompacted('6e1_capability.go', 'behindItsRow :=', 'row.LastSeen = 0'),
-  'pasts/!(deposed)/*/*/evidence': onceCompacted('repair_evidence.go', 'return canTakeKeys(r) &&', 'return true'),
+  'pasts/{install,re*}/*/*/evidence': onceCompacted('repair_evidence.go', 'return canTakeKeys(r) &&', 'return true'),
   'second-rpc/{cancelled,refused,stale,cancelled-and-stale}/*/{members,settled}':
     afterWaiting('response.AppliedIndex, err = n.runBarrier(ctx, &cutoverCall{}, reached); return response, err'),
   'second-rpc/{applied,stale}/*/answered': afterWaiting('for ctx.Err() == nil { n.askMembers(ctx, n.configuration) }'),
