@@ -14,7 +14,8 @@ export const MEDIUM: readonly string[] = [
   'l2-adapter', 'main-code', 'plaintext', 'race-hangs', 'race-search', 'race-table', 'readme-adapter', 'reference',
   'rehearse', 'revised-scenarios', 'rule-answers', 'run-suite', 'runner', 'safety-own-log', 'saved-files',
   'scenario-run', 'scenarios', 'selftest', 'short-answers', 'short-commands', 'spelling', 'start-up',
-  'store-differences', 'tables', 'test-run', 'tlc', 'vector-cases', 'vectors', 'verdict-rule',
+  'store-differences', 'tables', 'test-run', 'tlc', 'true-reports', 'writable-leader',
+  'vector-cases', 'vectors', 'verdict-rule',
   'disk-model', 'safety-ava', 'safety-connection', 'safety-page', 'safety-protocol', 'tlc-setup',
 ];
 
@@ -94,13 +95,15 @@ export const LARGE_RUNS: TestFiles = {
   'trace-variants': 'the model allows the traces of each conformant variant of our stores',
   'sweep-whole': 'every error fails the run, in each kind of play',
   'go-preemptions': 'forced preemptions find races without a delay, and accuse no correct store',
-  'explore-stores': 'random histories accuse no honest store',
+  'explore-stores': 'random histories accuse no permitted variant, and fail a store just beyond an allowance',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
 };
 
 /** `.ci/run --rest`: the other files of the full tier, with all that only it runs for the coverage. */
 export const REST: TestFiles = {
   'go-kit-races': 'races through the Go kit, which has no data race itself',
+  'explore-bugs': 'explore finds bugs that no scenario was written for, and saves them as regression tests',
+  'explore-examples': 'random histories accuse none of our correct stores',
   'explore-profiles': 'what explore excuses under each profile, and its findings as regression tests',
   'go-file-races': 'a race preempts a Go store between reading a file and replacing it',
   'safety-rare-states': 'bugs that need a rare state, each beside the same store without it',

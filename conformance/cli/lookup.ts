@@ -51,7 +51,7 @@ export function driverMeaningOf(name: string): readonly string[] | null {
   }
   if (isHistory(name)) {
     return [
-      `random history ${name}`, '', "Its steps are drawn from its seed and the adapter's capabilities.", '',
+      `random history ${name}`, '', "Its steps follow from its seed and the adapter's answers.", '',
       `Shrink it to a scenario: cutcheck explore --seed ${name.slice(DRAWN.length)} --histories 1 -- COMMAND`,
     ];
   }

@@ -12,7 +12,7 @@ interface StateFieldRow {
   readonly subject: string;
   /** The clause that a wrong value violates. Null: that of the operation after which it is wrong. */
   readonly clause: ClauseId | null;
-  /** How `explore` compares it with the reference's value. `custom`: by its own code in `explore/meaning.ts`. */
+  /** How `explore` compares it with the reference's value. `custom`: by its own code in `explore/normalize.ts`. */
   readonly explore: 'whole' | 'custom' | 'never';
   /**
    * How the audit compares it with the value of a fresh node that has applied the same log. `after-replay`: as a whole,

@@ -38,8 +38,8 @@ export const weightOfScenario = ({ loaded: { scenario } }: ScenarioBatch): numbe
   return sum + [step.on].flat().length * (op === 'open' ? EACH_OPEN : op === 'crash.now' ? START : EACH_STEP);
 }, 0);
 
-/** What the random histories of a run cost. They have about 3,500 steps, which the reference plays too. */
-export const WEIGHT_OF_HISTORIES = 4_000 * EACH_STEP;
+/** What the random histories of a run cost. They have about 9,000 steps, which the reference plays too. */
+export const WEIGHT_OF_HISTORIES = 12_000 * EACH_STEP;
 
 /**
  * The worker of each piece: in their order, always the one that has least to do until then. There are as many as are

@@ -9,7 +9,7 @@ import test from 'ava';
 import { stateReply, type StateMessage } from '../../conformance/protocol/operations.js';
 import { STATE_FIELDS, stateFieldsWith, type StateField } from '../../conformance/protocol/state-fields.js';
 import { NO_LEEWAY, stateDifference, type Twin } from '../../conformance/runner/audit/differences.js';
-import { standingOf } from '../../conformance/runner/explore/meaning.js';
+import { normalizeState } from '../../conformance/runner/explore/normalize.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 
 const template = (path: string) => readFileSync(join(packageRoot(), 'conformance/adapters/templates', path), 'utf8');
@@ -36,7 +36,7 @@ function comparedBy(differ: (one: StateMessage, other: StateMessage) => boolean)
 }
 
 test('explore compares the fields that the table says, and no other', (t) => {
-  const seen = (state: StateMessage) => standingOf(state, new Map([['t', 't']]));
+  const seen = (state: StateMessage) => normalizeState(state, new Map([['t', 't']]));
   t.deepEqual(comparedBy((one, other) => !isDeepStrictEqual(seen(one), seen(other))),
     [...stateFieldsWith('explore', 'whole'), ...stateFieldsWith('explore', 'custom')].sort());
 });

@@ -1,7 +1,7 @@
 /** An adapter that dies fails the run, whatever is selected, and the blame goes to what ran last. */
 import test from 'ava';
 import { puppetCase, puppetCheck } from '../../conformance/selftest/puppet/trial-suites.js';
-import { tellFirst } from '../../conformance/runner/explore/first.js';
+import { runDefaultHistories } from '../../conformance/runner/explore/default-histories.js';
 import { Client } from '../../conformance/driver/process/client.js';
 import { DeathWatch } from '../../conformance/driver/process/deaths.js';
 import { CRASH_STATUS } from '../../conformance/protocol/limits.js';
@@ -47,10 +47,10 @@ for (const [when, faults, options] of UNREPORTED) {
 
 test.serial('a death in a random history is blamed on its seed', async (t) => {
   const seeds: string[] = [];
-  await tellFirst((event) => {
+  await runDefaultHistories((event) => {
     if (event.type === 'breakdown') seeds.push(event.case ?? '');
   }, { command: replica(FAULTS.bye), profile: 'repaired', slow, signal: new AbortController().signal, checks: [] });
-  t.deepEqual(seeds, ['explored/seed-8']);
+  t.deepEqual(seeds, ['explored/seed-36']);
 });
 
 test('a planned crash, a declared refusal and a clean exit at bye are no deaths', (t) => {

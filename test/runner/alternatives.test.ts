@@ -2,8 +2,7 @@
 import test from 'ava';
 import type { AdminNextMessage } from '../../conformance/protocol/admin-operations.js';
 import { differences } from '../../conformance/runner/explore/differences.js';
-import { findingOf } from '../../conformance/runner/explore/findings.js';
-import { untestedLines } from '../../conformance/runner/explore/told.js';
+import { judgeHistory } from '../../conformance/runner/explore/verdict.js';
 import { gapsOf } from '../../conformance/runner/report/gaps.js';
 import type { Step } from '../../conformance/suite/scenarios/schema.js';
 import * as admin from '../support/alternatives/admin-wrappers.js';
@@ -20,7 +19,7 @@ test.serial('the reference repeats its replies, so a difference comes from the v
 });
 
 for (const variant of VARIANTS) {
-  const { id, run, history, profile, neverDrawn } = variant;
+  const { id, run, history, profile } = variant;
   if (run !== undefined) {
     test.serial(`${id} passes its checks`, async (t) => {
       const { report, replies } = await runVariants([variant], [run], profile);
@@ -37,8 +36,7 @@ for (const variant of VARIANTS) {
       const came = await playHistory([variant], history);
       t.deepEqual([due.played.stopped, came.played.stopped], [null, null]);
       t.false(differences(due, came).next().done, 'it replies as the reference does');
-      const finding = findingOf(due, came);
-      t.is(neverDrawn ? finding?.breaks : finding, null);
+      t.is(judgeHistory(due, came).failure, null);
     });
   }
 }
@@ -52,8 +50,7 @@ const EXPLORED: readonly (ReferenceVariant & { readonly id: string })[] = [
 
 for (const variant of EXPLORED) {
   test.serial(`${variant.id} passes random histories`, async (t) => {
-    const explored = await exploreVariants([variant], 3, variant.profile);
-    t.deepEqual(explored?.found.map(({ first, seeds }) => ({ seeds, ...first.finding })), []);
+    t.deepEqual(await exploreVariants([variant], 3, variant.profile), []);
   });
 }
 
@@ -100,9 +97,9 @@ test.serial('without a resync, earlier failures count, and the rest is not teste
   t.true(report.failures.some(({ check }) => check === `${scenario}/leader-gives-the-keys`));
   t.regex(gapsOf(tallied).find(({ what }) => what.includes('after a resync'))?.remedy ?? '', /invariants\/i17-/);
 
-  const explored = await exploreVariants(store, 3, 'proposal');
-  t.deepEqual(explored?.found.map(({ first }) => first.finding.kind), ['admin answer response.wrapped_deks_by_id']);
-  t.regex(explored ? untestedLines(explored).join() : '', /^Not tested: the rest of \d random/);
+  // Random histories leave the resync out, and go on.
+  t.deepEqual(await exploreVariants(store.slice(0, 1), 3, 'proposal'), []);
+  t.deepEqual((await exploreVariants(store, 6, 'proposal')).map(({ kind }) => kind), ['breaks I29']);
 });
 
 /** The same reply in a history that permits it, and in one that does not. */
@@ -128,7 +125,7 @@ const REPLIES = [
 ] as const;
 
 async function findingIn(history: readonly Step[], wrap: Design): Promise<string | undefined> {
-  return findingOf(await playHistory([], history), await playHistory([{ wrap }], history))?.kind;
+  return judgeHistory(await playHistory([], history), await playHistory([{ wrap }], history)).failure?.kind;
 }
 
 for (const [reply, wrap, permits, forbids, kind] of REPLIES) {
@@ -156,8 +153,9 @@ test.serial('under proposal, explore lets a drain end at the append, and no earl
     }),
   });
   const kindIn = async (history: readonly Step[], store: Parameters<typeof playHistory>[0] = neverWaits) =>
-    findingOf(await playHistory([], history, 'proposal'), await playHistory(store, history, 'proposal'))?.kind;
-  for (const reason of ['call-expired', 'cutover-in-progress', 'leader-not-ready']) {
+    judgeHistory(await playHistory([], history, 'proposal'), await playHistory(store, history, 'proposal'))
+      .failure?.kind;
+  for (const reason of ['call-expired', 'cutover-in-progress', 'leader-not-ready', 'store-failure', 'replica-halted']) {
     t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts(reason) }]), 'cutover.step answer phase');
   }
   t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts('local-epoch-exhausted') }]), undefined);
@@ -180,7 +178,7 @@ for (const [fault, wrap, profile, kind] of EXPLORED_FAULTS) {
   test.serial(`explore finds a store that ${fault} under ${profile}`, async (t) => {
     const due = await playHistory([], histories.REPEATED_INSTALL, profile);
     const came = await playHistory([{ wrap }], histories.REPEATED_INSTALL, profile);
-    t.regex(findingOf(due, came)?.kind ?? '', kind);
+    t.regex(judgeHistory(due, came).failure?.kind ?? '', kind);
   });
 }
 

@@ -1,7 +1,7 @@
 /** `explore` accuses no store for a choice after which its logs or files differ from those of the reference. */
 import { differences } from '../../conformance/runner/explore/differences.js';
-import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { Player } from '../../conformance/runner/explore/player.js';
+import { judgeHistory } from '../../conformance/runner/explore/verdict.js';
 import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { startsInProcess } from '../../conformance/driver/process/in-process.js';
 import type { Step } from '../../conformance/suite/scenarios/schema.js';
@@ -66,6 +66,6 @@ withGo('a store that makes permitted choices differs, and is not accused', async
     const due = await reference.play(history);
     const came = await store.play(history);
     t.false(differences(due, came).next().done, name);
-    t.is(findingOf(due, came), null, name);
+    t.is(judgeHistory(due, came).failure, null, name);
   }
 });

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { baseCommand } from '../../conformance/driver/process/bundled.js';
 import { explore } from '../../conformance/runner/explore/explore.js';
-import { tellFirst } from '../../conformance/runner/explore/first.js';
+import { runDefaultHistories } from '../../conformance/runner/explore/default-histories.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';
 import { runReference, suite } from '../support/reference-run.js';
@@ -126,7 +126,7 @@ test.serial('a race that goes wrong in one schedule fails', async (t) => {
 });
 
 async function playHistory(seed: number, fault: Fault, options: Partial<RunOptions> = {}) {
-  const histories: RunOptions['histories'] = (emit, signal) => tellFirst(emit, {
+  const histories: RunOptions['histories'] = (emit, signal) => runDefaultHistories(emit, {
     command: baseCommand('repaired'), start: filtered(fault), profile: 'repaired', slow: 60, signal,
     checks: suite.invariantChecks, only: seed,
   });
@@ -160,7 +160,7 @@ test.serial('a halt before the damage is marked as new to an older list', async 
   for (const stamp of [{}, { version: '0.10.0' }]) {
     const baseline = { file: 'known.txt', known: [], ...stamp };
     t.like(await playHistory(4, haltsAtOnce, { ...whole, baseline }),
-      { baseline: { differing: [{ check: 'invariants/i2-no-halt', is: 'new', since: '0.12.0' }] } });
+      { baseline: { differing: [{ check: 'invariants/i2-no-halt', is: 'new', since: '0.17.0' }] } });
   }
 });
 
@@ -169,5 +169,5 @@ test.serial('explore does not excuse a difference because the next play lacks it
     command: baseCommand('proposal'), start: filtered(inPlays([1], wrongLease)), profile: 'proposal', slow: 60,
     from: 1, histories: 1,
   });
-  t.deepEqual(explored?.kinds.map(({ isExcused }) => isExcused), [false]);
+  t.deepEqual(explored?.counterexamples.map(({ isExcused }) => isExcused), [false]);
 });

@@ -38,8 +38,8 @@ const ROWS = [
 
 for (const [title, wrap, steps, isViolated] of ROWS) {
   test.serial(title, async (t) => {
-    const { broken, played } = await playHistory([{ wrap }], [...cutOver, ...steps]);
+    const { violations, played } = await playHistory([{ wrap }], [...cutOver, ...steps]);
     t.is(played.stopped, null);
-    t.is(broken.has('I11'), isViolated);
+    t.is(violations.some(([invariant]) => invariant === 'I11'), isViolated);
   });
 }

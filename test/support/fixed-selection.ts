@@ -5,7 +5,7 @@ import { openSession } from '../../conformance/driver/process/handshake.js';
 import type { Report } from '../../conformance/driver/report-schema.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
 import { eventsOf } from '../../conformance/protocol/preempt-operations.js';
-import { tellFirst } from '../../conformance/runner/explore/first.js';
+import { runDefaultHistories } from '../../conformance/runner/explore/default-histories.js';
 import { checkIds, planFor, type ScenarioBatch } from '../../conformance/runner/plan/plan.js';
 import { run } from '../../conformance/runner/run.js';
 import { loadSuite, type Suite } from '../../conformance/suite/scenarios/library.js';
@@ -40,7 +40,8 @@ export async function runFixedSelection(
   const library = restrictedTo(suite, hello.level === 'L2' ? [...given, ...coverOf(playable)] : playable);
   return run({
     ...options, library, run: [], skip: [],
-    histories: (emit, signal) => tellFirst(emit, { ...options, signal, checks: library.invariantChecks, only: 1 }),
+    histories: (emit, signal) =>
+      runDefaultHistories(emit, { ...options, signal, checks: library.invariantChecks, only: 1 }),
   });
 }
 

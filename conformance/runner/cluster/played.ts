@@ -1,6 +1,7 @@
 /** A scenario as it went: what was seen at each of its steps, and the verdicts on its checks. */
 import type { StateMessage } from '../../protocol/operations.js';
 import type { Failure, ScheduleCounts } from '../../driver/events.js';
+import type { ExpandedKey } from '../../suite/scenarios/expand.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { Profile } from '../../protocol/messages.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
@@ -88,6 +89,13 @@ export interface Played {
   readonly kit?: string | undefined;
   /** The published reason for each of the store's own names. */
   readonly reasons?: Readonly<Record<string, string>>;
+  /** What the invariants from I24 on need. Absent if the play was not watched, or a node has died within a step. */
+  readonly setup?: {
+    /** Empty if the store has its own layout of key entries. */
+    readonly keys: readonly ExpandedKey[];
+    /** The kit keeps the commit index to itself, so the store learns of a commit only when it applies the entry. */
+    readonly hidesCommit: boolean;
+  };
   /** The broken invariants, once they are known. They may come from several plays. */
   readonly broken?: ReadonlyMap<Invariant, Broken>;
 }

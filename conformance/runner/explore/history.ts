@@ -1,44 +1,35 @@
-/** One random history, from its first step to its verdict. */
-import { DRAWN } from '../../driver/events.js';
-import { excuseViolations, type ExcusedViolation, type HistoryViolation } from '../excuses/history.js';
-import { goKitSince } from '../scenarios/go-kit-versions.js';
-import type { Able } from './able.js';
-import { findingOf, firstViolations, type Finding } from './findings.js';
-import type { Player, Told } from './player.js';
+/** A random history, and the scenario that it amounts to. */
+import type { Scenario, Step } from '../../suite/scenarios/schema.js';
 
-export interface HistoryVerdict {
-  readonly seed: number;
-  readonly due: Told;
-  readonly came: Told;
-  /** The first violation of each invariant that has no excuse. */
-  readonly violations: readonly HistoryViolation[];
-  /** For each node, invariant and excuse, the first violation. */
-  readonly excused: readonly ExcusedViolation[];
-  /** What `explore` shrinks. Null: the history shows no mistake of the store. */
-  readonly finding: Finding | null;
+export interface History {
+  readonly level: 'L1' | 'L2';
+  readonly steps: readonly Step[];
+  /** The entries that the suite writes into the logs. */
+  readonly entries?: Scenario['entries'];
 }
 
-/** Errors need no step here: the client has recorded each one as it arrived. @throws NotDriven, Interrupted */
-export async function runHistory(seed: number, able: Able, reference: Player, tested: Player): Promise<HistoryVerdict> {
-  // 1. Play: draw the history on the reference, and repeat it on the store.
-  const due = await reference.draw(seed, able);
-  tested.caseId = `${DRAWN}${seed}`;
-  const first = await tested.play(due.history);
+/** The folder of histories in the ids of cases, and of saved scenarios. */
+export const FOLDER = 'explored';
 
-  // 2. Play again, one entry at a time, if the store has a wrong chain.
-  const came = await tested.withChainExplained(first);
+/** The ids of rotated keys, in the order of use. They rise and fall, and sort differently as numbers and as text. */
+const RAFT_IDS = [10, 9, 100, 3, 21, 2000, 5, 12, 70_000, 11, 1, 256, 13, 99, 2, 65_536, 14, 4_000_000_000];
+const STORAGE_IDS = [31, 4, 200, 30, 6, 1000, 32, 65_543, 33];
 
-  // 3. Judge: `came.violations` has every violation of an invariant, with its node and step.
-  // 4. Excuse each of them by name, or count it.
-  const { counted, excused } = excuseViolations(due, came);
+const keysOf = (purpose: string, ids: readonly number[]): [string, number][] =>
+  ids.map((id, at) => [`${purpose}-${at + 1}`, id]);
 
-  // 5. Report.
-  const violations = firstViolations(due, counted)
-    .map((one) => ({ ...one, since: goKitSince(one.invariant, one, came.played) ?? one.since }));
-  return { seed, due, came, violations, excused: withoutRepeats(excused), finding: findingOf(due, came, counted) };
-}
+const GENUINE_KEYS = [...keysOf('raft', [8, ...RAFT_IDS]), ...keysOf('storage', [7, ...STORAGE_IDS])];
 
-function withoutRepeats(excused: readonly ExcusedViolation[]): ExcusedViolation[] {
-  const keys = excused.map(({ node, invariant, excuse }) => `${node} ${invariant} ${excuse}`);
-  return excused.filter((_, at) => keys.indexOf(keys[at] ?? '') === at);
+/** The id of each key, by its name. An impostor has the id of another key, and other bytes. */
+export const KEYS: Readonly<Record<string, number>> = Object.fromEntries([
+  ...GENUINE_KEYS, ...GENUINE_KEYS.map(([name, id]) => [`impostor-${name}`, id] as const),
+  ['other-storage', 40], ['other-raft', 41],
+]);
+
+export function scenarioOf({ steps, level, entries = {} }: History): Scenario {
+  return {
+    $schema: 'urn:cutcheck:schema:scenario:1', id: `${FOLDER}/history`, title: 'A random history', since: '0.1.0',
+    level, needs: [], sync: false, crashable: false, hole: [], verification: [], suspends: [],
+    keys: { ...KEYS }, entries, steps: [...steps],
+  };
 }

@@ -5,14 +5,14 @@
  * reference would not show them: that refuses some earlier step, and never gets into the same state.
  */
 import type { StateMessage } from '../../protocol/operations.js';
-import type { Meaning } from './meaning.js';
-import type { CutoverEntry } from './node-past.js';
+import type { Value } from './normalize.js';
+import type { CutoverEntry } from './node-history.js';
 
 /** A field in which a store differs from the published design, and the situation of its node. */
 export interface BarrierDifference {
   readonly op: string;
   readonly field: string;
-  readonly got: Meaning;
+  readonly got: Value;
   /** Why the store has refused the operation, if it has. */
   readonly refusal: readonly string[];
   readonly cutoverEntry: CutoverEntry;

@@ -18,9 +18,13 @@ export function shapeProblems({ level, steps, crashable }: Scenario): string[] {
 
 /** A node may have forgotten what a scenario asks for that gives it more than it has to remember. */
 function memoryProblems(steps: readonly WrittenStep[]): string[] {
+  const asksForTickets = steps.some((step) =>
+    'checks' in step && JSON.stringify(step.checks ?? []).includes('"tickets"'));
   const nodes = new Set(steps.flatMap(({ on }) => on));
   return (['propose', 'cutover.begin'] as const).flatMap((op) => [...nodes].flatMap((node) => {
     const given = steps.filter((step) => 'op' in step && step.op === op && step.on === node).length;
+    const mayAsk = op !== 'propose' || asksForTickets;
+    if (!mayAsk) return [];
     return given > REMEMBERED ? [`expected at most ${REMEMBERED} steps "${op}" on ${node}, since a node may forget older ones, got ${given}`] : [];
   }));
 }

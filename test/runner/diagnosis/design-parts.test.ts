@@ -5,7 +5,6 @@ import { referenceAdapter } from '../../../conformance/adapters/reference/adapte
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import { serve, type OperationHandlers } from '../../../conformance/adapters/serve.js';
 import { canExpose, withAbsentEpochs } from '../../../conformance/runner/report/design-parts.js';
-import { glance } from '../../../conformance/runner/explore/explore.js';
 import { startsServed } from '../../../conformance/driver/process/in-process.js';
 import { consoleOf } from '../../../conformance/runner/output/console.js';
 import { tally } from '../../../conformance/runner/report/tally.js';
@@ -13,6 +12,7 @@ import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { designOf } from '../../../src/node/design.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import { judged } from '../../support/puppet-run.js';
+import { failuresIn } from '../../support/explore.js';
 
 const library = loadSuite();
 
@@ -75,9 +75,8 @@ test('bytes of a nonce are not called an epoch where the store has no epochs', (
 });
 
 test('a state without keys or registry is no difference in a random history', async (t) => {
-  const found = async (fields: object) => (await glance({
-    command: ['-', '-'], start: startWith(fields), profile: 'repaired', slow: 100, from: 1, histories: 2,
-  }))?.found.map(({ first }) => first.finding.kind);
+  const found = (fields: object) =>
+    failuresIn({ command: ['-', '-'], start: startWith(fields), profile: 'repaired' }, 1, 2);
   t.deepEqual(await found({ keys: undefined, registry: undefined }), []);
   t.notDeepEqual(await found({ keys: [] }), []);
 });

@@ -1,10 +1,6 @@
 /** What `proposal` requires and what it excuses, on a store that has flaws of its own. */
 import test from 'ava';
 import type { KnownFailure } from '../../../conformance/driver/events.js';
-import { baseCommand, servedInProcess } from '../../../conformance/driver/process/bundled.js';
-import { startsInProcess } from '../../../conformance/driver/process/in-process.js';
-import { Able } from '../../../conformance/runner/explore/able.js';
-import { Player } from '../../../conformance/runner/explore/player.js';
 import type { RunOptions } from '../../../conformance/runner/run.js';
 import { allCells, idOf } from '../../../conformance/suite/tables/cells.js';
 import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';
@@ -243,13 +239,4 @@ test.serial('a halt counts in a play whose second crash did not come', async (t)
   t.deepEqual((await play([], () => undefined, crash)).failed, []);
   const { report } = await play([], halts, crash);
   t.true(report.failures.some((one) => one.required && one.case.includes(',')));
-});
-
-test.serial('a history that runs out of keys gives no id to a second key', async (t) => {
-  const start = startsInProcess(servedInProcess);
-  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 60 });
-  t.teardown(() => player.end());
-  const { history, violations } = await player.draw(8, new Able({ ...await player.hello(), level: 'L1' }));
-  t.true(JSON.stringify(history.entries).split('"raft-19"').length > 3);
-  t.deepEqual(violations, []);
 });

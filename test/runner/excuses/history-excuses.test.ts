@@ -5,9 +5,7 @@ import type { Moment } from '../../../conformance/runner/cluster/played.js';
 import type { Broken } from '../../../conformance/runner/cluster/violation.js';
 import { excuseViolations, type HistoryPlay } from '../../../conformance/runner/excuses/history.js';
 import { requiredFirst } from '../../../conformance/runner/excuses/published-design.js';
-import { scenarioOf } from '../../../conformance/runner/explore/drawn.js';
-import { firstViolations } from '../../../conformance/runner/explore/findings.js';
-import type { Told } from '../../../conformance/runner/explore/player.js';
+import { scenarioOf } from '../../../conformance/runner/explore/history.js';
 import { joinResults } from '../../../conformance/runner/scenarios/play-failures.js';
 import { follow } from '../../../conformance/suite/scenarios/follow.js';
 import type { Invariant, Step } from '../../../conformance/suite/scenarios/schema.js';
@@ -89,8 +87,23 @@ test('the published design excuses a halt only after it has stopped a sound node
   t.is(excuseOf(['I2', 'n3', 12], [['I2', 'n1', 6]], 'proposal'), 'published-design');
   t.is(excuseOf(['I2', 'n3', 1], [['I2', 'n1', 6]], 'proposal'), undefined);
   t.is(excuseOf(['I2', 'n3', 12], [['I2', 'n1', 3]], 'proposal'), undefined);
-  t.is(excuseOf(['I8', 'n3', 1], [['I8', 'n1', 6]], 'proposal'), 'published-design');
-  t.is(excuseOf(['I8', 'n3', 1], [['I2', 'n1', 6]], 'proposal'), undefined);
+  t.is(excuseOf(['I1', 'n3', 1], [['I1', 'n1', 6]], 'proposal'), 'published-design');
+  t.is(excuseOf(['I1', 'n3', 1], [['I2', 'n1', 6]], 'proposal'), undefined);
+});
+
+test('only proposal leaves I8 and I18 open, and it excuses no rule of the log', (t) => {
+  for (const invariant of ['I8', 'I18'] as const) {
+    t.is(excuseOf([invariant, 'n3', 1], [], 'proposal'), 'published-design');
+    t.is(excuseOf([invariant, 'n3', 1]), undefined);
+  }
+  t.is(excuseOf(['I24', 'n3', 12], [['I24', 'n1', 6]], 'proposal'), undefined);
+});
+
+test('a key entry that the reference lacks excuses a halt under proposal, from its step on', (t) => {
+  const countedSteps = (profile: Profile) =>
+    excuseViolations(playOf(profile, []), playOf(profile, [['I2', 'n3', 1], ['I2', 'n3', 12]]), 6).counted
+      .map(({ step }) => step);
+  t.deepEqual([countedSteps('proposal'), countedSteps('repaired')], [[1], [1, 12]]);
 });
 
 test('an excused violation hides no later one', (t) => {
@@ -142,9 +155,4 @@ test('a false success is judged before a later violation of I11, and after an ea
   t.is(firstBeside(unwritable), unwritable);
   t.is(firstBeside({ ...unwritable, since: '0.15.0' }), falseSuccess);
   for (const tied of [unwritable, falseSuccess]) t.is(requiredFirst([['I8', unwritable], ['I11', tied]])[0]?.[0], 'I8');
-});
-
-test('a second violation of a history keeps the version of a newer rule', (t) => {
-  const counted = [{ ...unwritable, invariant: 'I8' }, { ...unwritable, invariant: 'I11', since: '0.16.0' }] as const;
-  t.like(firstViolations({ violations: [] } as unknown as Told, counted), [{ since: undefined }, { since: '0.16.0' }]);
 });

@@ -18,7 +18,7 @@ const home = mkdtempSync(join(tmpdir(), 'cutcheck-revised-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const list = join(home, 'known.txt');
-const INVARIANT = 'invariants/i11-ok-means-writable';
+const INVARIANT = 'invariants/i2-no-halt';
 
 /** The reference passes everything that the list names. */
 async function exitCode(version: string, lines: readonly string[], ...more: string[]): Promise<number | null> {

@@ -31,8 +31,6 @@ export interface ReferenceVariant extends Variant {
   readonly run?: string;
   /** The same as a history, for `explore`, and where no scenario has the situation. */
   readonly history?: readonly Step[];
-  /** No random history has that situation, so only the invariants judge it. */
-  readonly neverDrawn?: true;
   readonly profile?: Profile;
   /** Why it is no part of the store that combines the variants. */
   readonly apart?: string;
@@ -254,7 +252,7 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
     },
   },
   'repair/install-equals-apply': {
-    'either-purpose': { edits: [FETCHES_PURPOSES], history: histories.RESYNC_OF_A_REUSED_KEY, neverDrawn: true },
+    'either-purpose': { edits: [FETCHES_PURPOSES], history: histories.RESYNC_OF_A_REUSED_KEY },
     // A snapshot never takes keys or a cutover away, so no store can do without this.
     'ahead-of-snapshot': byReading('the reference'),
   },

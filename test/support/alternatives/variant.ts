@@ -8,15 +8,15 @@ import { serve } from '../../../conformance/adapters/serve.js';
 import { startsServed } from '../../../conformance/driver/process/in-process.js';
 import type { StartAdapter } from '../../../conformance/driver/process/process.js';
 import type { Profile } from '../../../conformance/protocol/messages.js';
-import { glance } from '../../../conformance/runner/explore/explore.js';
-import { tellFirst } from '../../../conformance/runner/explore/first.js';
-import { Player, type Told } from '../../../conformance/runner/explore/player.js';
+import { runDefaultHistories } from '../../../conformance/runner/explore/default-histories.js';
+import { Player, type Trace } from '../../../conformance/runner/explore/player.js';
 import type { Step } from '../../../conformance/suite/scenarios/schema.js';
 import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import type * as Designs from '../../../src/node/design.js';
 import type { Rules } from '../../../src/node/rules.js';
 import { editFile } from '../example-project.js';
+import { failuresIn } from '../explore.js';
 import type { Design } from '../other-designs.js';
 import { runReference, suite } from '../reference-run.js';
 import { home, type Edit } from '../stores.js';
@@ -48,7 +48,7 @@ export async function runVariants(variants: readonly Variant[], run: readonly st
       if (run.length === 0 || event.type !== 'reply' || event.reply?.['unsupported'] !== undefined) return;
       replies.push(JSON.stringify({ ...event.reply, id: 0 }, withoutBytes));
     },
-    ...run.length === 0 && { histories: (emit, signal) => tellFirst(emit, { ...ofHistories, signal }) },
+    ...run.length === 0 && { histories: (emit, signal) => runDefaultHistories(emit, { ...ofHistories, signal }) },
   });
   return { ...result, replies };
 }
@@ -59,7 +59,7 @@ const withoutBytes = (field: string, value: unknown): unknown => field === 'data
 /** Plays steps of `histories.ts` as `explore` does. */
 export async function playHistory(
   variants: readonly Variant[], steps: readonly Step[], profile: Profile = 'repaired',
-): Promise<Told> {
+): Promise<Trace> {
   const start = await adapterWith(variants, profile);
   const player = new Player({ command: ['-', '-'], start, profile, seed: '5e1f02', slow: 60 });
   try {
@@ -69,10 +69,10 @@ export async function playHistory(
   }
 }
 
-/** Plays the first random histories. */
+/** The failures in the first random histories. */
 export async function exploreVariants(variants: readonly Variant[], histories: number, profile: Profile = 'repaired') {
   const start = await adapterWith(variants, profile);
-  return glance({ command: ['-', '-'], start, profile, slow: 60, from: 1, histories });
+  return failuresIn({ command: ['-', '-'], start, profile }, 1, histories);
 }
 
 export async function adapterWith(variants: readonly Variant[], profile: Profile): Promise<StartAdapter> {

@@ -1,17 +1,18 @@
-/** What became of the requests for key entries in a history: proposals and admin calls alike. Pure. */
-import type { StateMessage } from '../../protocol/operations.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
 import { nextOf } from '../scenarios/administering.js';
-import type { Told } from './player.js';
+import type { Trace } from './player.js';
 
 /**
- * The reasons with which a leader may refuse a key entry as soon as it accepts it: none if the reference appends the
- * entry. If the history never asks for the append, it does not show whether the entry is valid.
+ * The reasons with which a leader may refuse a key entry as soon as it accepts it, where the reference decides at the
+ * append. There are none if the reference appends the entry.
+ *
+ * A history has no append for a request that the store has refused. It then does not show whether the entry is valid,
+ * and only I26 judges the refusal.
  *
  * @param name of the ticket or call
  */
-export function earlyRefusals({ followed, played }: Told, name: string): readonly string[] {
+export function earlyRefusals({ followed, played }: Trace, name: string): readonly string[] {
   const steps = followed.filter(({ step }) =>
     ('ticket' in step && step.ticket === name) || ('call' in step && step.call === name));
   const moments = played.moments.filter(({ step }) => steps.some(({ number }) => number === step));
@@ -26,7 +27,3 @@ export function earlyRefusals({ followed, played }: Told, name: string): readonl
 }
 
 const isAnswer = ({ op, outcome }: Moment): boolean => op !== 'admin.expire' && nextOf(outcome)?.is === 'answer';
-
-/** Has the node a key entry that it has not applied? */
-export const hasUnappliedKeyEntry = ({ log }: Moment, state: StateMessage | undefined): boolean =>
-  (log ?? []).some(({ encryptionEntry, index }) => encryptionEntry && index > BigInt(state?.applied ?? 0));
