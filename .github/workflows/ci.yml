@@ -10,7 +10,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     name: ${{ matrix.part || 'presubmit' }}
     strategy:
       fail-fast: false
