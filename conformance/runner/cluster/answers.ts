@@ -1,24 +1,24 @@
-/** What a request to a node can come to. */
+/** The possible results of a request to a node. */
 import type { FailureKind, ScheduleCounts } from '../../driver/events.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 
-/** Something that ends a scenario before its last step. `got` says what came. */
+/** Why a scenario ended before its last step. `got` describes what happened, for the report. */
 export interface Stop {
   readonly kind: FailureKind;
   readonly got: string;
-  /** The name of what the step needs, and nothing has brought. */
+  /** The name that the step refers to, such as that of an entry or a ticket, if no earlier step has created it. */
   readonly lacks?: string;
-  /** The step ended so, and had to end otherwise. */
+  /** The step's outcome, if the scenario does not allow it. */
   readonly unexpected?: 'refused' | 'halted' | undefined;
-  /** Of a start that was refused after a crash: the published names of its reasons. */
+  /** Why the node refused to start after a crash, under the spec's names for the reasons. */
   readonly reasons?: readonly string[];
   /** The adapter has marked its fault as one that would end a real process. */
   readonly panic?: true;
-  /** The adapter cannot go on from here, and need not, for this reason of `excuses/no-verdict.ts`. */
+  /** Set if the stop is no failure: the remaining checks get no verdict, for this reason (excuses/no-verdict.ts). */
   readonly permittedBy?: 'no-resync' | 'old-kit';
-  /** The counts of the search for a race that it has ended. */
+  /** If the stop has ended a forced race: the counts of its schedules so far. */
   readonly schedules?: ScheduleCounts;
-  /** The schedule of that race which got no answer, in words. */
+  /** A description of the schedule in that race to which the adapter did not reply. */
   readonly schedule?: string;
 }
 
@@ -26,9 +26,9 @@ export interface Stop {
 export type Told =
   | {
     readonly outcome: Outcome;
-    /** Its process refused to start the node, and ended: all nodes of the process with it. */
+    /** The adapter's process refused to start the node and exited, which stopped all its other nodes too. */
     readonly exited?: true;
   }
-  /** The node died as it was asked to; on real files all nodes of its process with it. */
+  /** The node crashed as requested. On real files, that kills all nodes of its process. */
   | { readonly crashed: string }
   | { readonly stop: Stop };
