@@ -90,7 +90,7 @@ const OF_LEADERS: readonly Allowance[] = [
   permits('base/leader-role', ({ delayed }) => delayed),
   diverges('base/leader-role', ({ delayed, path }) => delayed && path.at(-1) !== 'reasons'),
   diverges('base/leader-role', ({ beforeNoOp, adminWaits, op }) =>
-    beforeNoOp && adminWaits && ['admin', 'members.add'].includes(op)),
+    beforeNoOp && adminWaits && ['admin', 'members.add', 'capability'].includes(op)),
   // Only the reference under `proposal` keeps an accepted proposal when its term ends.
   diverges('6E-2/proposal-resolved-once', ({ op, path, expected, got }) =>
     ['role', 'snapshot.install'].includes(op) && path[0] === 'tickets' && expected === 'accepted' && got === 'lost'),
@@ -197,6 +197,8 @@ const OF_RPCS: readonly Allowance[] = [
   permits('6E-1/capability-check', (one) => one.rpc === 'GetCapability' && omitsAddedField(one)),
   permits('6E-1/capability-check', ({ halted, path, got }) =>
     halted && path.at(-1) === 'encryption_capable' && got !== true),
+  // A node writes its first, empty sidecar when it reports its capability, and a leader may ask itself at any time.
+  permits('6E-1/capability-check', (one) => fieldOf(one) === 'sidecar' && !one.isBootstrapped),
   // A leader may look up its own report, where the reference asks itself. Until its no-op, that may lag.
   diverges('6E-1/capability-check', ({ promotesItself, beforeNoOp, expected, got, refusal = [] }) =>
     promotesItself && expected === 'probes' && got === 'answer'

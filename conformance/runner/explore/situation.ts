@@ -21,6 +21,7 @@ export interface Situation {
 
   // The node.
   readonly halted: boolean;
+  readonly isBootstrapped: boolean;
   /** It has just halted, because it could not write its raised epoch. */
   readonly haltedAtEpoch: boolean;
   /** It runs on an older copy of its state or its sidecar. */
@@ -204,6 +205,7 @@ export class Situations {
     return {
       underProposal: this.#expected.hello.profile === 'proposal',
       halted: (lastState?.halted ?? null) !== null,
+      isBootstrapped: (lastState?.keys ?? []).length > 0,
       haltedAtEpoch: node.hasHaltedAtEpoch, hasOlderFile: node.hasOlderFile, hadFailingDisk: node.hadFailingDisk,
       beforeNoOp: lastState?.role?.is === 'leader' && noOp !== undefined && unapplied.includes(noOp),
       pending: isGateClosed || behindKeyEntry || behindCall || continuesCall || hasOpenTicket,
