@@ -1,6 +1,9 @@
 /**
  * The differences from the reference that the spec permits. Each names the clause that lists the choice as `free` or
  * `choice`. The invariants go on judging the store, whatever is permitted here.
+ *
+ * In a condition, `expected` is the reference's value and `got` the store's. The field `is` says what an RPC needs
+ * next: `probes` (capability reports), `ticket` (its append), `waits`, `cuts-over`, or nothing, at its `answer`.
  */
 import type { ClauseId } from '../../../spec/clauses.js';
 import { isAddedField } from '../scenarios/response-fields.js';
@@ -24,7 +27,8 @@ export const endsComparison = (difference: Difference): boolean =>
   ALLOWANCES.some(({ applies, diverges }) => diverges && applies(difference) === true);
 
 const permits = (clause: ClauseId, applies: Condition): Allowance => ({ clause, applies, diverges: false });
-const diverges = (clause: ClauseId, applies: Condition): Allowance => ({ clause, applies, diverges: true });
+/** The difference is permitted, but the logs may differ afterwards, so the comparison ends. */
+const stopsAt = (clause: ClauseId, applies: Condition): Allowance => ({ clause, applies, diverges: true });
 
 // ── Conditions ──────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -32,7 +36,7 @@ const is = (kind: string, outcome: Value): boolean => isFields(outcome) && kind 
 const fieldOf = ({ path }: Difference): string => path.join('.');
 
 /** Does a refusal, or a list of reasons, have one of these? */
-function names(value: Value, ...reasons: readonly string[]): boolean {
+function hasReason(value: Value, ...reasons: readonly string[]): boolean {
   const refusal = isFields(value) ? value['refused'] : undefined;
   const list = isFields(refusal) ? refusal['reasons'] : value;
   return Array.isArray(list) && reasons.some((reason) => list.includes(reason));
@@ -40,13 +44,13 @@ function names(value: Value, ...reasons: readonly string[]): boolean {
 
 /** Both refuse, each for one of these reasons. */
 const eitherOf = (...reasons: readonly string[]): Condition => ({ path, expected, got }) =>
-  path.at(-1) === 'reasons' && names(expected, ...reasons) && names(got, ...reasons);
+  path.at(-1) === 'reasons' && hasReason(expected, ...reasons) && hasReason(got, ...reasons);
 
 const omitsAddedField: Condition = ({ rpc, path: [message, field = '', key], got }) =>
   rpc !== undefined && message === 'response' && isAddedField(rpc, field) && key === undefined && got === undefined;
 
 /** The two differ in whether a request goes on, waits or is refused, and not in a detail of the same answer. */
-const isOtherCourse = (one: Difference): boolean => one.of === 'answer' && ['', 'is'].includes(fieldOf(one));
+const differsInOutcome = (one: Difference): boolean => one.of === 'answer' && ['', 'is'].includes(fieldOf(one));
 
 /** Only a request for an entry waits for its turn, and only until it is cancelled. */
 const isQueueable = ({ op, rpc = '' }: Difference): boolean => op !== 'admin.expire' && !/^(Get|Resync)/.test(rpc);
@@ -54,48 +58,48 @@ const isQueueable = ({ op, rpc = '' }: Difference): boolean => op !== 'admin.exp
 /** Does the store end a cutover call for a reason that the step after the drain cannot have? */
 function abortsDrain({ abortReasons, beforeNoOp, behindCall }: Difference): boolean {
   if (abortReasons === undefined) return false;
-  if (beforeNoOp && names(abortReasons, 'leader-not-ready')) return false;
-  if (behindCall && names(abortReasons, 'cutover-in-progress', 'cutover-already-active')) return false;
-  return !names(abortReasons, 'local-epoch-exhausted');
+  if (beforeNoOp && hasReason(abortReasons, 'leader-not-ready')) return false;
+  if (behindCall && hasReason(abortReasons, 'cutover-in-progress', 'cutover-already-active')) return false;
+  return !hasReason(abortReasons, 'local-epoch-exhausted');
 }
 
 // ── Allowances ──────────────────────────────────────────────────────────────────────────────────────────────
 
 const OF_REPLICAS: readonly Allowance[] = [
-  // A node may refuse to start on an older file, or start. A start that only one of them makes also takes epochs.
-  diverges('base/older-state', (one) => one.hasOlderFile && one.op === 'open' && fieldOf(one) === ''),
+  // A node may refuse to start on an older file, or start. If only one starts, their epochs differ afterwards.
+  stopsAt('base/older-state', (one) => one.hasOlderFile && one.op === 'open' && fieldOf(one) === ''),
   permits('base/older-state', ({ hasOlderFile, op }) => hasOlderFile && op === 'open'),
-  // It need not write the watermark again into a sidecar from before a compaction.
-  diverges('base/older-state', (one) => fieldOf(one) === 'watermark'),
+  // After an old sidecar is restored, a node need not raise its index to the last compaction.
+  stopsAt('base/older-state', (one) => fieldOf(one) === 'watermark'),
   // A node that takes a snapshot directly after its start may have replayed more or less of its log.
-  diverges('6E-2/replay-from-applied', (one) => fieldOf(one) === 'replay'),
+  stopsAt('6E-2/replay-from-applied', (one) => fieldOf(one) === 'replay'),
   // Stores group their writes differently, so another write may have failed. Its reason must still be right.
-  diverges('base/applied-index', ({ hadFailingDisk, path }) => hadFailingDisk && path.at(-1) !== 'reasons'),
+  stopsAt('base/applied-index', ({ hadFailingDisk, path }) => hadFailingDisk && path.at(-1) !== 'reasons'),
   permits('base/halted-replica', eitherOf('replica-halted', 'not-leader')),
   permits('base/halted-replica', ({ op, expected, got }) =>
-    op === 'apply' && names(expected, 'replica-halted') && is('halted', got)),
+    op === 'apply' && hasReason(expected, 'replica-halted') && is('halted', got)),
   // A replica that has halted in an install no longer uses its cutover index. That of its sidecar is still compared.
   permits('base/halted-replica', (one) => one.halted && one.op === 'snapshot.install' && fieldOf(one) === 'cutover'),
   // The states are still compared, so the snapshot must change nothing.
   permits('base/same-log-same-state', ({ underProposal, repeatsSnapshot, expected, got }) =>
-    underProposal && repeatsSnapshot && names(expected, 'snapshot-old') && is('ok', got)),
-  diverges('6E-1/admin-messages', ({ underProposal, guessesPurposes, path }) =>
+    underProposal && repeatsSnapshot && hasReason(expected, 'snapshot-old') && is('ok', got)),
+  stopsAt('6E-1/admin-messages', ({ underProposal, guessesPurposes, path }) =>
     underProposal && guessesPurposes && path.at(-1) === 'purpose'),
-  diverges('repair/install-equals-apply', ({ hasReusedKey, path }) =>
+  stopsAt('repair/install-equals-apply', ({ hasReusedKey, path }) =>
     hasReusedKey && (path.at(-1) === 'purpose' || path[1] === 'purposes_by_id')),
 ];
 
 const OF_LEADERS: readonly Allowance[] = [
   // A leader may put a request off until it has applied its no-op, or until an earlier write has returned.
   permits('base/leader-role', ({ delayed }) => delayed),
-  diverges('base/leader-role', ({ delayed, path }) => delayed && path.at(-1) !== 'reasons'),
-  diverges('base/leader-role', ({ beforeNoOp, adminWaits, op }) =>
+  stopsAt('base/leader-role', ({ delayed, path }) => delayed && path.at(-1) !== 'reasons'),
+  stopsAt('base/leader-role', ({ beforeNoOp, adminWaits, op }) =>
     beforeNoOp && adminWaits && ['admin', 'members.add', 'capability'].includes(op)),
   // Only the reference under `proposal` keeps an accepted proposal when its term ends.
-  diverges('6E-2/proposal-resolved-once', ({ op, path, expected, got }) =>
+  stopsAt('6E-2/proposal-resolved-once', ({ op, path, expected, got }) =>
     ['role', 'snapshot.install'].includes(op) && path[0] === 'tickets' && expected === 'accepted' && got === 'lost'),
   // A deposed leader may keep a caller waiting. I13 and I20 judge its later answer.
-  diverges('6E-2/proposal-resolved-once', ({ op, expected, got }) =>
+  stopsAt('6E-2/proposal-resolved-once', ({ op, expected, got }) =>
     ['role', 'snapshot.install'].includes(op) && expected === 'unknown' && got === 'admitted'),
   permits('6E-2/proposal-resolved-once', ({ path, expected, got }) =>
     path[0] === 'tickets' && expected === 'cancelled' && got === 'unknown'),
@@ -103,74 +107,74 @@ const OF_LEADERS: readonly Allowance[] = [
   permits('6E-2/liveness', ({ outlivesCaller, expected, got }) =>
     outlivesCaller && expected === 'unknown' && got === 'done'),
   // A leader chooses its time limits (repair/bounded-wait, repair/bounded-hold).
-  diverges('6E-2/liveness', ({ isShortTick, path }) => isShortTick && ['tickets', 'gate'].includes(path[0] ?? '')),
+  stopsAt('6E-2/liveness', ({ isShortTick, path }) => isShortTick && ['tickets', 'gate'].includes(path[0] ?? '')),
   // Only one has raised its raft epoch, so their registrations will differ.
-  diverges('repair/fresh-epoch', (one) => fieldOf(one) === 'epoch'),
+  stopsAt('repair/fresh-epoch', (one) => fieldOf(one) === 'epoch'),
   // A leader may count its own rotation as its registration.
-  diverges('repair/fresh-epoch', (one) => one.hasRotationRow && (fieldOf(one) === 'registration'
-    || (names(one.expected, 'writer-not-registered') && is('ok', one.got))
-    || (names(one.got, 'writer-not-registered') && is('ok', one.expected)))),
+  stopsAt('repair/fresh-epoch', (one) => one.hasRotationRow && (fieldOf(one) === 'registration'
+    || (hasReason(one.expected, 'writer-not-registered') && is('ok', one.got))
+    || (hasReason(one.got, 'writer-not-registered') && is('ok', one.expected)))),
   // A leader that cannot write its raised epoch may step down, retry or keep refusing.
-  diverges('repair/fresh-epoch', ({ haltedAtEpoch }) => haltedAtEpoch),
+  stopsAt('repair/fresh-epoch', ({ haltedAtEpoch }) => haltedAtEpoch),
 ];
 
 const OF_KEY_ENTRIES: readonly Allowance[] = [
   permits('repair/refuse-before-append', eitherOf('leader-not-ready', 'key-change-pending')),
   // A leader may validate a key entry when it accepts it.
-  diverges('repair/refuse-before-append', (one) => one.refusesEarly && (one.op === 'propose' || isOtherCourse(one))),
+  stopsAt('repair/refuse-before-append', (one) => one.refusesEarly && (one.op === 'propose' || differsInOutcome(one))),
   // After an unapplied key entry, it may delay the next one, refuse it, or accept it and decide at the append.
-  diverges('repair/refuse-before-append', (one) => one.behindKeyEntry && isQueueable(one)
-    && (one.adminWaits || (fieldOf(one) === 'is' && names(one.refusal, 'key-change-pending')))),
-  diverges('repair/refuse-before-append', ({ behindKeyEntry, expected, got }) =>
+  stopsAt('repair/refuse-before-append', (one) => one.behindKeyEntry && isQueueable(one)
+    && (one.adminWaits || (fieldOf(one) === 'is' && hasReason(one.refusal, 'key-change-pending')))),
+  stopsAt('repair/refuse-before-append', ({ behindKeyEntry, expected, got }) =>
     behindKeyEntry && expected === 'waits' && got === 'ticket'),
   // The reference refuses every repeated bootstrap at the append. Others may do so earlier, or append a valid one.
-  diverges('repair/refuse-before-append', ({ bootstrap, op, got }) =>
-    bootstrap !== undefined && op === 'propose' && names(got, 'apply-refused')),
-  diverges('repair/refuse-before-append', ({ bootstrap, expected, got }) =>
-    bootstrap === 'acceptable' && names(expected, 'apply-refused') && is('ok', got)),
+  stopsAt('repair/refuse-before-append', ({ bootstrap, op, got }) =>
+    bootstrap !== undefined && op === 'propose' && hasReason(got, 'apply-refused')),
+  stopsAt('repair/refuse-before-append', ({ bootstrap, expected, got }) =>
+    bootstrap === 'acceptable' && hasReason(expected, 'apply-refused') && is('ok', got)),
   // The RPC may answer a repeated bootstrap, or refuse it: at once, or at the append, which delays other key entries.
   permits('6E-1/admin-checks', ({ rpc, path: [field = ''], expected, got }) => rpc === 'BootstrapEncryption'
     && ['is', 'code', 'outcome', 'reasons', 'response'].includes(field)
     && !(expected === 'ticket' && got === 'answer')),
-  diverges('6E-1/admin-checks', ({ rpc, expected, got }) =>
+  stopsAt('6E-1/admin-checks', ({ rpc, expected, got }) =>
     rpc === 'BootstrapEncryption' && expected === 'answer' && ['ticket', 'probes', 'waits'].includes(String(got))),
 ];
 
 const OF_THE_BARRIER: readonly Allowance[] = [
   // A drain may last until the append, or until the apply.
-  diverges('6E-2/barrier-2-drain', (one) => one.op === 'cutover.step'
+  stopsAt('6E-2/barrier-2-drain', (one) => one.op === 'cutover.step'
     && ((fieldOf(one) === 'phase' && one.got === 'gated') || (fieldOf(one) === 'waits' && one.got === true))),
-  diverges('6E-2/barrier-2-drain', (one) => one.underProposal && one.drainAwaitsApply && !abortsDrain(one)
+  stopsAt('6E-2/barrier-2-drain', (one) => one.underProposal && one.drainAwaitsApply && !abortsDrain(one)
     && one.op === 'cutover.step' && fieldOf(one) === 'phase'),
-  // A rotation has passed the block, and the two cutover entries name different keys (6E-2/barrier-3-propose).
-  diverges('6E-2/admin-exempt', (one) => fieldOf(one) === 'cutover-key'),
-  // A cutover may wait for a key change, or be refused. The block may stop admins too.
-  diverges('repair/gate', (one) => one.pending && fieldOf(one) === '' && is('ok', one.expected)
-    && names(one.got, 'key-change-pending', 'cutover-in-progress')),
-  diverges('repair/gate', (one) => one.pending && one.rpc === 'EnableRaftEnvelope' && fieldOf(one) === 'is'
-    && names(one.refusal, 'key-change-pending', 'cutover-in-progress')),
+  // A rotation has passed the closed gate, so the two cutover entries name different keys (6E-2/barrier-3-propose).
+  stopsAt('6E-2/admin-exempt', (one) => fieldOf(one) === 'cutover-key'),
+  // A cutover may wait for a key change, or be refused. The closed gate may also stop admin proposals.
+  stopsAt('repair/gate', (one) => one.pending && fieldOf(one) === '' && is('ok', one.expected)
+    && hasReason(one.got, 'key-change-pending', 'cutover-in-progress')),
+  stopsAt('repair/gate', (one) => one.pending && one.rpc === 'EnableRaftEnvelope' && fieldOf(one) === 'is'
+    && hasReason(one.refusal, 'key-change-pending', 'cutover-in-progress')),
   permits('repair/gate', (one) => one.pending && fieldOf(one) === 'gate.admins' && one.expected === 'open'),
   permits('repair/gate', ({ pending, op, path, got }) =>
-    pending && op === 'cutover.begin' && path.at(-1) === 'reasons' && names(got, 'cutover-in-progress')),
-  diverges('repair/gate', (one) => one.inRepairedBarrier && fieldOf(one) === 'is' && one.expected === 'ticket'),
+    pending && op === 'cutover.begin' && path.at(-1) === 'reasons' && hasReason(got, 'cutover-in-progress')),
+  stopsAt('repair/gate', (one) => one.inRepairedBarrier && fieldOf(one) === 'is' && one.expected === 'ticket'),
   permits('6E-2/admin-exempt', (one) => one.inRepairedBarrier && one.op === 'propose' && fieldOf(one) === 'reasons'
-    && names(one.got, 'cutover-in-progress')),
+    && hasReason(one.got, 'cutover-in-progress')),
   // An RPC that the gate stops may be refused, where the reference lets it wait.
-  diverges('6E-2/admin-exempt', (one) => one.inRepairedBarrier && one.expected === 'waits' && isQueueable(one)
-    && names(one.refusal, 'cutover-in-progress')),
+  stopsAt('6E-2/admin-exempt', (one) => one.inRepairedBarrier && one.expected === 'waits' && isQueueable(one)
+    && hasReason(one.refusal, 'cutover-in-progress')),
   // A second cutover RPC may wait at the gate, or at a lock that the first holds.
-  diverges('6E-2/liveness', (one) =>
+  stopsAt('6E-2/liveness', (one) =>
     one.pending && one.rpc === 'EnableRaftEnvelope' && fieldOf(one) === 'is' && one.got === 'waits'),
   // A cancelled call has no steps left if apply finishes its cutover.
-  diverges('6E-2/barrier-4-wait', (one) => one.cancelled && fieldOf(one) === 'phase' && one.got === 'idle'),
+  stopsAt('6E-2/barrier-4-wait', (one) => one.cancelled && fieldOf(one) === 'phase' && one.got === 'idle'),
   // Under `proposal`, a store may have any of the repairs. repaired-answers.ts has the cases.
-  diverges('repair/gate', ({ repaired }) => repaired),
+  stopsAt('repair/gate', ({ repaired }) => repaired),
 
   // A leader may not know the outcome: of a request, after the drain, or after the apply.
-  diverges('repair/honest-outcomes', (one) => fieldOf(one) === '' && is('unknown', one.got)),
-  diverges('repair/honest-outcomes', ({ afterDrain, expected, got }) =>
+  stopsAt('repair/honest-outcomes', (one) => fieldOf(one) === '' && is('unknown', one.got)),
+  stopsAt('repair/honest-outcomes', ({ afterDrain, expected, got }) =>
     afterDrain && ((expected === 'not-appended' && got === 'unknown') || (expected !== 'OK' && got === 'UNKNOWN'))),
-  diverges('repair/honest-outcomes', ({ afterCutover, expected, got }) =>
+  stopsAt('repair/honest-outcomes', ({ afterCutover, expected, got }) =>
     afterCutover && ((expected === 'unknown' && got === 'applied') || (expected === 'UNKNOWN' && got === 'OK'))),
 ];
 
@@ -180,13 +184,13 @@ const OF_RPCS: readonly Allowance[] = [
   permits('6E-1/admin-codes', (one) => one.isUnknown && fieldOf(one) === 'code' && one.got === 'UNKNOWN'),
   permits('6E-1/admin-messages', (one) => one.underProposal && omitsAddedField(one)),
   // A leader may serve one RPC at a time.
-  diverges('6E-1/admin-checks', (one) => one.behindCall && one.adminWaits && isQueueable(one)),
+  stopsAt('6E-1/admin-checks', (one) => one.behindCall && one.adminWaits && isQueueable(one)),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', ({ op, rpc, path }) =>
     rpc === 'ResyncSidecar' && op !== 'admin' && path[0] === 'response'),
   // An RPC may end with its term, or at its own next step. I12 and I27 judge what it answers.
   permits('base/leader-role', (one) => one.outlivedTerm && one.of === 'answer' && one.op !== 'admit'),
-  diverges('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && isOtherCourse(one)),
+  stopsAt('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && differsInOutcome(one)),
   // A cancelled RPC may report the cancellation, or a refusal that was due anyway.
   permits('6E-1/admin-codes', ({ cancelled, path: [field = ''], expected, got }) =>
     cancelled && ['code', 'reasons'].includes(field) && expected !== 'OK' && got !== 'OK'),
@@ -194,23 +198,26 @@ const OF_RPCS: readonly Allowance[] = [
   // A member may report its current epoch or its next. The design document lacks the fields of repair/bound-evidence.
   permits('6E-1/capability-check', (one) =>
     one.rpc === 'GetCapability' && fieldOf(one) === 'response.local_epoch' && Number(one.got ?? 0) === one.epoch),
+  // Its current epoch may be below a row that an operator has registered for it. I26 judges the refusal.
+  stopsAt('6E-1/capability-check', ({ op, expected, refusal }) =>
+    op === 'capability' && expected !== 'answer' && hasReason(refusal, 'local-epoch-out-of-range')),
   permits('6E-1/capability-check', (one) => one.rpc === 'GetCapability' && omitsAddedField(one)),
   permits('6E-1/capability-check', ({ halted, path, got }) =>
     halted && path.at(-1) === 'encryption_capable' && got !== true),
   // A node writes its first, empty sidecar when it reports its capability, and a leader may ask itself at any time.
   permits('6E-1/capability-check', (one) => fieldOf(one) === 'sidecar' && !one.isBootstrapped),
   // A leader may look up its own report, where the reference asks itself. Until its no-op, that may lag.
-  diverges('6E-1/capability-check', ({ promotesItself, beforeNoOp, expected, got, refusal = [] }) =>
+  stopsAt('6E-1/capability-check', ({ promotesItself, beforeNoOp, expected, got, refusal = [] }) =>
     promotesItself && expected === 'probes' && got === 'answer'
-    && (refusal.length === 0 || (beforeNoOp && names(refusal, 'member-not-capable')))),
-  // It may be content with a member that has applied the last key change.
-  diverges('repair/bound-evidence', (one) => one.sidecarAhead && ['is', 'code'].includes(fieldOf(one))),
-  // Without keys, it may wait for its no-op or for a key entry, or refuse to add the member.
-  diverges('repair/bound-evidence', ({ pending, dueRefusal, op, expected, got }) =>
-    (pending || names(dueRefusal, 'configuration-changed')) && op === 'members.add' && expected === 'answer'
+    && (refusal.length === 0 || (beforeNoOp && hasReason(refusal, 'member-not-capable')))),
+  // A leader may accept a member that has applied the last key change.
+  stopsAt('repair/bound-evidence', (one) => one.sidecarAhead && ['is', 'code'].includes(fieldOf(one))),
+  // Before the bootstrap, a leader may delay a join until its no-op or a key entry is applied, or refuse it.
+  stopsAt('repair/bound-evidence', ({ pending, referenceRefusal, op, expected, got }) =>
+    (pending || hasReason(referenceRefusal, 'configuration-changed')) && op === 'members.add' && expected === 'answer'
       && got === 'waits'),
-  diverges('repair/bound-evidence', ({ op, expected, refusal }) =>
-    op === 'members.add' && expected === 'waits' && names(refusal, 'configuration-changed')),
+  stopsAt('repair/bound-evidence', ({ op, expected, refusal }) =>
+    op === 'members.add' && expected === 'waits' && hasReason(refusal, 'configuration-changed')),
 ];
 
 export const ALLOWANCES: readonly Allowance[] =

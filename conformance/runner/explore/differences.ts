@@ -52,7 +52,7 @@ export function* differences(expected: Trace, actual: Trace): Generator<Differen
       const store = stores[at];
       const { op, outcome } = reference.moment;
       const place = { step: number, on: step.on, op, kind: kindOf(outcome) as OutcomeKind };
-      const situation = situations.take(step, reference, store);
+      const situation = situations.observe(step, reference, store);
       if (store === undefined) {
         const got = stopped?.step === number ? { [stopped.kind]: stopped.got } : 'ok' in outcome ? SKIPPED : null;
         if (got !== null) yield { ...place, ...situation(), of: 'answer', path: [], expected: reference.answer, got };
@@ -61,7 +61,7 @@ export function* differences(expected: Trace, actual: Trace): Generator<Differen
       const found = [
         ...situations.hiddenChoices(step, reference, store),
         ...answerDifferences(reference.answer, store.answer, actual.hello.wire === 'own'),
-        ...situations.isReplayingOtherwise(reference, store) ? [] : stateDifferences(reference, store),
+        ...situations.differsInReplay(reference, store) ? [] : stateDifferences(reference, store),
       ];
       for (const one of found) yield { ...place, ...one.of === 'state' && { kind: 'ok' }, ...situation(one), ...one };
     }

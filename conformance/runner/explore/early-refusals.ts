@@ -1,14 +1,14 @@
+/** A store may validate a key entry when it accepts it, while the reference does so at the append. */
 import { reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
 import { nextOf } from '../scenarios/administering.js';
 import type { Trace } from './player.js';
 
 /**
- * The reasons with which a leader may refuse a key entry as soon as it accepts it, where the reference decides at the
- * append. There are none if the reference appends the entry.
+ * The reasons with which a store may refuse a key entry early. There are none if the reference appends the entry.
  *
- * A history has no append for a request that the store has refused. It then does not show whether the entry is valid,
- * and only I26 judges the refusal.
+ * If the store has refused, the history has no step for the append, so the entry's validity is unknown. `apply-refused`
+ * is then allowed, and only I26 judges it.
  *
  * @param name of the ticket or call
  */

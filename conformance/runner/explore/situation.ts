@@ -22,34 +22,34 @@ export interface Situation {
   // The node.
   readonly halted: boolean;
   readonly isBootstrapped: boolean;
-  /** It has just halted, because it could not write its raised epoch. */
+  /** The node has just halted, because it could not write its raised epoch. */
   readonly haltedAtEpoch: boolean;
-  /** It runs on an older copy of its state or its sidecar. */
+  /** The node runs on an older copy of its state or its sidecar. */
   readonly hasOlderFile: boolean;
-  /** A write may have failed, and it has applied nothing new since. */
+  /** A write may have failed, and the node has applied nothing new since. */
   readonly hadFailingDisk: boolean;
-  /** It leads, and has not applied the no-op of its term. */
+  /** The node leads, and has not applied the no-op of its term. */
   readonly beforeNoOp: boolean;
   /** A cutover, a key change or an RPC is in progress. */
   readonly pending: boolean;
-  /** It has accepted an earlier key entry, and has not applied it. */
+  /** The node has accepted an earlier key entry, and has not applied it. */
   readonly behindKeyEntry: boolean;
-  /** It has not answered an earlier call. */
+  /** The node has not answered an earlier call. */
   readonly behindCall: boolean;
-  /** Under `repaired`, its gate is closed for users. */
+  /** Under `repaired`, the node's gate is closed for users. */
   readonly inRepairedBarrier: boolean;
-  /** Its own rotation has written its registry row under the active raft key, with its epoch. */
+  /** The node's own rotation has written its registry row under the active raft key, with its epoch. */
   readonly hasRotationRow: boolean;
-  /** It finds a member not capable, while its sidecar's applied index is above its last key change. */
+  /** The node finds a member not capable, while its sidecar's applied index is above its last key change. */
   readonly sidecarAhead: boolean;
-  /** Its log has used one key for both purposes. */
+  /** The node's log has used one key for both purposes. */
   readonly hasReusedKey: boolean;
   /** The raft epoch of the store's current run. If the store does not report it, that of the reference. */
   readonly epoch: number;
 
   // The step.
   readonly rpc: string | undefined;
-  /** It is about a bootstrap after the first: one that replicas would accept, or one that they would reject. */
+  /** The request is a repeated bootstrap, which replicas would accept or reject. */
   readonly bootstrap: 'acceptable' | 'rejected' | undefined;
   readonly promotesItself: boolean;
   /** The node gets a snapshot at its applied index. */
@@ -58,33 +58,34 @@ export interface Situation {
   readonly guessesPurposes: boolean;
   /** Less time passes than a store may choose for its limits. */
   readonly isShortTick: boolean;
-  /** Its call was still open when the node applied the cutover. */
+  /** The step's call was still open when the node applied the cutover. */
   readonly afterCutover: boolean;
-  /** Its call has finished the drain. */
+  /** The step's call has finished the drain. */
   readonly afterDrain: boolean;
-  /** The node's role has changed since its call began. */
+  /** The node's role has changed since the step's call began. */
   readonly outlivedTerm: boolean;
-  /** Its call has been cancelled. */
+  /** The step's call has been cancelled. */
   readonly cancelled: boolean;
-  /** Its call waits in the drain, although every user proposal is appended. */
+  /** The step's call waits in the drain, although every user proposal is appended. */
   readonly drainAwaitsApply: boolean;
-  /** The outcome of its RPC is unknown. */
+  /** The outcome of the step's RPC is unknown. */
   readonly isUnknown: boolean;
-  readonly dueRefusal: readonly string[];
+  /** The reasons with which the reference refuses. */
+  readonly referenceRefusal: readonly string[];
 
   // The store's answer.
   readonly refusal: readonly string[];
-  /** It refuses a key entry before the append, and the reference never appends that entry either. */
+  /** The store refuses a key entry before the append, and the reference never appends that entry either. */
   readonly refusesEarly: boolean;
-  /** It lets an admin's proposal or call wait. */
+  /** The store lets an admin's proposal or call wait. */
   readonly adminWaits: boolean;
-  /** It has put the request off, until its no-op is applied or an earlier write has returned. */
+  /** The store has put the request off, until its no-op is applied or an earlier write has returned. */
   readonly delayed: boolean;
-  /** The reasons with which it ends the cutover call, without success and without an entry. */
+  /** The reasons with which the store ends the cutover call, without success and without an entry. */
   readonly abortReasons: readonly string[] | undefined;
   /** The field is the ticket of an admin who has cancelled. */
   readonly outlivesCaller: boolean;
-  /** Under `proposal`, it answers as the repaired design would. */
+  /** Under `proposal`, the store answers as the repaired design would. */
   readonly repaired: boolean;
 }
 
@@ -124,7 +125,7 @@ export class Situations {
   }
 
   /** @returns a function for the situation, which most operations never need */
-  take(step: Step, reference: Observation, store: Observation | undefined): (field?: Field) => Partial<Situation> {
+  observe(step: Step, reference: Observation, store: Observation | undefined): (field?: Field) => Partial<Situation> {
     const node = this.#nodeOf(step.on);
     const { op } = reference.moment;
     const call = 'call' in step ? step.call : undefined;
@@ -150,7 +151,7 @@ export class Situations {
   }
 
   /** A node that starts may replay its log at once, or later. So its state is compared only after the next apply. */
-  isReplayingOtherwise({ moment, state: expected }: Observation, { state: got }: Observation): boolean {
+  differsInReplay({ moment, state: expected }: Observation, { state: got }: Observation): boolean {
     const differs = (field: string): boolean => expected?.[field] !== got?.[field];
     return this.#nodeOf(moment.node).isStarting && expected !== null && got !== null
       && (differs('applied') || differs('lease_ms'));
@@ -162,7 +163,7 @@ export class Situations {
     const { op } = reference.moment;
     const choice = (name: string, expected: Value, got: Value): Field => ({ of: 'state', path: [name], expected, got });
 
-    if (op === 'snapshot.take' && this.isReplayingOtherwise(reference, store)) {
+    if (op === 'snapshot.take' && this.differsInReplay(reference, store)) {
       yield choice('replay', reference.state?.['applied'], store.state?.['applied']);
     }
     const [dueEpoch, epoch] = [reference, store].map(({ moment }) => moment.states.at(-1)?.epochs?.raft);
@@ -234,7 +235,7 @@ export class Situations {
       outlivedTerm: this.#outlived.has(name), cancelled: this.#cancelled.has(name),
       drainAwaitsApply: waitsInDrain && reference.accepted.every((ticket) => this.#isOfAdmin(ticket)),
       isUnknown: ok['outcome'] === 'unknown',
-      dueRefusal: refusalIn(reference),
+      referenceRefusal: refusalIn(reference),
     };
   }
 
@@ -292,7 +293,9 @@ const isAnswered = (observation: Observation): boolean =>
 const awaitsApply = ({ moment }: Observation): boolean =>
   moment.states.at(-1)?.tickets?.some(({ state }) => state === 'admitted') ?? false;
 
-const appendsRegistration = ({ moment: { made } }: Observation): boolean => made?.plain?.startsWith('03') === true;
+const REGISTRATION_OPCODE = '03';
+const appendsRegistration = ({ moment: { made } }: Observation): boolean =>
+  made?.plain?.startsWith(REGISTRATION_OPCODE) === true;
 
 function abortReasonsOf(observation: Observation): readonly string[] | undefined {
   const { is, reasons = [] } = (okIn(observation)['answer'] ?? {}) as { is?: string; reasons?: readonly string[] };
@@ -300,7 +303,7 @@ function abortReasonsOf(observation: Observation): readonly string[] | undefined
   return hasFailed && okIn(observation)['entry'] === undefined ? reasons : undefined;
 }
 
-/** Replicas accept a repeated bootstrap while its keys are active. It may still meet a later epoch, which I31 sees. */
+/** Replicas accept a repeated bootstrap while its keys are active. I31 checks for a conflict of epochs. */
 function repeatedBootstrap(state: StateMessage | undefined): Situation['bootstrap'] {
   const active = (state?.keys ?? []).filter((key) => key.active).map((key) => key.id);
   if (active.length === 0) return undefined;

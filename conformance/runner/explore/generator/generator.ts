@@ -1,9 +1,9 @@
 /**
- * Generates one random history: a cluster gets its keys, goes through a few rounds of trouble, and heals.
+ * Generates one random history: a cluster gets its keys, goes through a few rounds of faults, and heals.
  *
- * In each round a key entry or a cutover entry is appended, and events happen before every node has applied it. What a
- * node has come to believe shows when it leads, so a round usually ends with the election of the node that most events
- * have hit.
+ * In each round a key entry or a cutover entry is appended, and events happen before every node has applied it. Stale
+ * in-memory state shows only when a node leads, so a round usually ends by electing the focus: the node that most
+ * events target.
  */
 import type { NodeName } from '../../../suite/scenarios/schema.js';
 import { Callers } from './callers.js';
@@ -33,8 +33,8 @@ export class HistoryGenerator {
   readonly #events: readonly Action[];
   /** The percentage of terms that the suite leads. */
   readonly #externalTerms: number;
-  /** How far the focus gets when the leader applies its log. */
-  #focusGets: Progress = 'apply';
+  /** How far the focus node catches up whenever the leader applies its log. */
+  #focusProgress: Progress = 'apply';
   #maxLength = LENGTH;
   #hasBurst = false;
 
@@ -64,7 +64,7 @@ export class HistoryGenerator {
       [4, (on) => this.#installNewest(on)], [3, (on) => raft.compact(on)], [1, (on) => raft.takeSnapshot(on)],
       [2, (on) => raft.install(on, raft.snapshots[swarm.below(raft.snapshots.length)])],
       [5, () => this.#takeOver(swarm.pick(raft.voters))], [3, () => this.#diverge()], [2, () => this.#changeMembers()],
-      [6, () => this.#repeat(1.4, () => this.#ask('anything'))],
+      [6, () => this.#repeat(1.4, () => this.#send('anything'))],
       [2, () => this.#traffic()], [4, () => this.#overtake()],
       [2, () => this.#resume()], [2, () => this.#abandon()], [1, () => this.#tick()],
       [4, (on) => faults.restart(on)], [1, (on) => this.#stop(on)],
@@ -87,7 +87,7 @@ export class HistoryGenerator {
       for (const task of tasks) if (swarm.percent(33)) yield* this.#complete(task);
     }
     swarm.isCalm = false;
-    for (let left = swarm.between(2, 4); left > 0 && this.#hasTime; left -= 1) yield* this.#round();
+    for (let left = swarm.between(2, 4); left > 0 && this.#hasRoom; left -= 1) yield* this.#round();
     swarm.isCalm = true;
     yield* this.#heal();
   }
@@ -101,10 +101,10 @@ export class HistoryGenerator {
     yield* this.#traffic();
     const burstsFirst = swarm.percent(70);
     if (burstsFirst) yield* this.#burst();
-    yield* this.#ask(this.#nextChange());
+    yield* this.#send(this.#nextChange());
     if (!burstsFirst) yield* this.#burst();
     for (let left = swarm.pick([0, 1, 1, 2, 3]); left > 0; left -= 1) {
-      yield* this.#ask(swarm.pick(['write', 'anything']));
+      yield* this.#send(swarm.pick(['write', 'anything']));
     }
 
     // 2. It commits, stays uncommitted, or is lost with its leader.
@@ -113,16 +113,16 @@ export class HistoryGenerator {
     if (fate === 'held') raft.heldEntry = uncommitted.findLast(({ encryptionEntry }) => encryptionEntry)?.entry;
     if (fate === 'lost') {
       yield* this.#depose();
-      this.#focusGets = 'nothing';
+      this.#focusProgress = 'nothing';
       yield* this.#traffic();
     }
     yield* raft.commit();
     for (const on of raft.members) {
-      if (swarm.percent(70)) yield* raft.catchUp(on, on === raft.focus ? this.#focusGets : 'entries');
+      if (swarm.percent(70)) yield* raft.catchUp(on, on === raft.focus ? this.#focusProgress : 'entries');
     }
 
-    // 3. Anything happens.
-    for (let left = swarm.between(2, 9); left > 0 && this.#hasTime; left -= 1) {
+    // 3. Random events from this history's subset.
+    for (let left = swarm.between(2, 9); left > 0 && this.#hasRoom; left -= 1) {
       const event = swarm.pick(this.#events);
       yield* this.#requests.read(this.#someNode());
       yield* this.#repeat(2.5, () => event(this.#someNode()));
@@ -134,7 +134,7 @@ export class HistoryGenerator {
   /** Every member runs, and two leaders in turn have to serve. Then all restart, and catch up. */
   *#heal(): Steps {
     const [sim, raft, swarm] = [this.#sim, this.#raft, this.#swarm];
-    this.#focusGets = 'nothing';
+    this.#focusProgress = 'nothing';
     for (const on of raft.members) if (!sim.works(on)) yield* this.#faults.restart(on);
     yield* this.#workload(false);
     for (const on of raft.leaders) if (on !== raft.leader) yield* raft.stepDown(on);
@@ -144,7 +144,7 @@ export class HistoryGenerator {
     }
     yield* this.#serve();
 
-    // A term for every node would cost more than all rounds, so one stands for the others.
+    // Electing every node would be too slow, so only one more leads.
     const others = [raft.focus, ...swarm.shuffled(raft.voters)].filter((on) =>
       on !== raft.source && raft.voters.includes(on));
     const [next = raft.source ?? raft.focus] = others;
@@ -162,9 +162,9 @@ export class HistoryGenerator {
   /** The leader answers every caller, takes a write, and serves an operator. */
   *#serve(): Steps {
     const [raft, swarm, requests] = [this.#raft, this.#swarm, this.#requests];
-    yield* this.#drain();
+    yield* this.#finishCallers();
     yield* this.#settle();
-    yield* this.#ask('write');
+    yield* this.#send('write');
     const on = raft.leader;
     if (on !== null) {
       for (let left = swarm.has('odd payloads') ? 2 : 0; left > 0; left -= 1) yield* requests.write(on, true);
@@ -174,12 +174,12 @@ export class HistoryGenerator {
         () => requests.cutover(on), () => requests.storageCutover(on),
       ])(on);
     }
-    yield* this.#drain();
+    yield* this.#finishCallers();
   }
 
   // ── Leaders ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Begins a term unless one has a leader. @returns how to ask that leader; null if there is none */
+  /** Begins a term unless one has a leader. @returns the leader's workload; null if there is none */
   *#workload(mayBeExternal = true): Steps<Workload | null> {
     const raft = this.#raft;
     const current = (): Workload | null => raft.leader !== null ? this.#requests
@@ -196,7 +196,7 @@ export class HistoryGenerator {
   }
 
   /** The request may also go to an old leader, or to a follower. */
-  *#ask(task: Task): Steps {
+  *#send(task: Task): Steps {
     const [raft, swarm] = [this.#raft, this.#swarm];
     const workload = yield* this.#workload();
     if (workload === null || raft.source === null) return;
@@ -224,8 +224,8 @@ export class HistoryGenerator {
     if (!(yield* this.#beginTerm(on, false))) return;
     if (swarm.percent(45)) yield* this.#settle();
     if (raft.leader === on && swarm.sometimes('retries', 70)) yield* this.#requests.retry(on);
-    if (swarm.percent(50)) yield* this.#ask('anything');
-    if (swarm.percent(70)) yield* this.#ask('write');
+    if (swarm.percent(50)) yield* this.#send('anything');
+    if (swarm.percent(70)) yield* this.#send('write');
     const conflicting = raft.members.find((node) => raft.match(node) < this.#sim.log(node).length);
     if (conflicting === undefined || swarm.percent(30)) return;
     raft.focus = conflicting;
@@ -235,11 +235,11 @@ export class HistoryGenerator {
   /** Leaders follow each other, and each leaves a tail that no quorum has. */
   *#diverge(): Steps {
     const [raft, swarm] = [this.#raft, this.#swarm];
-    for (let terms = swarm.between(1, 3); terms > 0 && this.#hasTime; terms -= 1) {
+    for (let terms = swarm.between(1, 3); terms > 0 && this.#hasRoom; terms -= 1) {
       if (swarm.percent(60)) yield* this.#settle();
       const tasks = Array.from({ length: swarm.between(1, 5) }, () => swarm.pick<Task>(['write', 'lease', 'anything']));
       tasks.splice(swarm.below(tasks.length + 1), 0, this.#nextChange());
-      for (const task of tasks) yield* this.#ask(task);
+      for (const task of tasks) yield* this.#send(task);
       const follower = swarm.pick(raft.members);
       if (swarm.percent(50)) {
         yield* raft.replicate(follower, raft.someIndex(raft.source ?? follower, raft.match(follower)));
@@ -257,15 +257,15 @@ export class HistoryGenerator {
     return this.#swarm.percent(80) ? 'rotation' : 'storageCutover';
   }
 
-  /** Some requests succeed. */
+  /** Sends a few requests, and lets each commit. */
   *#traffic(): Steps {
     const swarm = this.#swarm;
     yield* this.#settle();
     if (this.#raft.source !== null && swarm.percent(40)) yield* this.#raft.takeSnapshot(this.#raft.source);
-    if (swarm.has('leases')) yield* this.#ask('lease');
+    if (swarm.has('leases')) yield* this.#send('lease');
     const task = swarm.pick<Task>(['write', 'rotation', 'rotation', 'anything', 'anything']);
-    for (let left = swarm.heavyTail(1.5, 20); left > 0 && this.#hasTime; left -= 1) {
-      yield* this.#ask(task);
+    for (let left = swarm.heavyTail(1.5, 20); left > 0 && this.#hasRoom; left -= 1) {
+      yield* this.#send(task);
       yield* this.#settle();
     }
   }
@@ -278,14 +278,14 @@ export class HistoryGenerator {
     const isExternal = !this.#sim.capabilities.hasOwnWire && this.#swarm.percent(55);
     if (isExternal && source !== null && !this.#external.isInOffice) yield* this.#external.lead(source);
     const before = this.#sim.length;
-    yield* this.#ask('burst');
+    yield* this.#send('burst');
     this.#maxLength += this.#sim.length - before;
   }
 
   *#complete(task: Task): Steps {
     yield* this.#settle();
-    yield* this.#ask(task);
-    yield* this.#drain();
+    yield* this.#send(task);
+    yield* this.#finishCallers();
   }
 
   /** A request pauses before its append. Meanwhile another takes effect, or the membership changes. */
@@ -293,11 +293,11 @@ export class HistoryGenerator {
     const swarm = this.#swarm;
     yield* this.#settle();
     const earlier = this.#callers.waiting;
-    yield* this.#callers.paused(this.#ask(swarm.pick<Task>(['write', 'anything', 'anything', this.#nextChange()])));
+    yield* this.#callers.paused(this.#send(swarm.pick<Task>(['write', 'anything', 'anything', this.#nextChange()])));
     const paused = this.#callers.waiting.filter((caller) => !earlier.includes(caller));
     for (const caller of paused) if (swarm.percent(60)) yield* this.#callers.prepare(caller);
     if (swarm.percent(30)) yield* this.#changeMembers();
-    else yield* this.#ask(swarm.pick<Task>(['rotation', 'anything', this.#nextChange()]));
+    else yield* this.#send(swarm.pick<Task>(['rotation', 'anything', this.#nextChange()]));
     yield* this.#applyOnLeader();
     for (const caller of paused) yield* this.#callers.advance(caller);
   }
@@ -309,7 +309,7 @@ export class HistoryGenerator {
 
   *#abandon(): Steps {
     const swarm = this.#swarm;
-    if (this.#callers.waiting.length === 0) yield* this.#callers.paused(this.#ask('anything'));
+    if (this.#callers.waiting.length === 0) yield* this.#callers.paused(this.#send('anything'));
     const [caller] = swarm.shuffled(this.#callers.waiting);
     const isInOffice = caller?.on === this.#raft.leader && caller.term === this.#sim.term;
     if (caller !== undefined) yield* this.#callers.abandon(caller, isInOffice && swarm.sometimes('drops', 50));
@@ -327,7 +327,7 @@ export class HistoryGenerator {
     const raft = this.#raft;
     yield* raft.commit();
     if (raft.source !== null) yield* raft.catchUp(raft.source);
-    if (raft.members.includes(raft.focus)) yield* raft.catchUp(raft.focus, this.#focusGets);
+    if (raft.members.includes(raft.focus)) yield* raft.catchUp(raft.focus, this.#focusProgress);
   }
 
   /** There is a leader, which has applied its log and may wrap. */
@@ -354,7 +354,7 @@ export class HistoryGenerator {
   }
 
   /** Everything commits until no caller is left. One that still waits gets the minute that `6E-2/liveness` allows. */
-  *#drain(): Steps {
+  *#finishCallers(): Steps {
     const [sim, callers] = [this.#sim, this.#callers];
     for (let left = 2 * callers.waiting.length + 3; left > 0; left -= 1) {
       yield* this.#applyOnLeader();
@@ -422,14 +422,15 @@ export class HistoryGenerator {
     const followers = raft.members.filter((node) => node !== raft.source);
     const isKept = raft.members.includes(raft.focus) && swarm.percent(70);
     if (!isKept) raft.focus = swarm.pick(followers.length > 0 && swarm.percent(80) ? followers : raft.members);
-    this.#focusGets = swarm.pick(['nothing', 'nothing', 'entries', 'entries', 'commit', 'apply', 'apply'] as const);
+    this.#focusProgress = swarm.pick(['nothing', 'nothing', 'entries', 'entries', 'commit', 'apply', 'apply'] as const);
   }
 
-  get #hasTime(): boolean {
+  /** Is the history still below its maximum length? */
+  get #hasRoom(): boolean {
     return this.#sim.length < this.#maxLength;
   }
 
   *#repeat(shape: number, action: () => Steps<unknown>): Steps {
-    for (let left = this.#swarm.heavyTail(shape, 40); left > 0 && this.#hasTime; left -= 1) yield* action();
+    for (let left = this.#swarm.heavyTail(shape, 40); left > 0 && this.#hasRoom; left -= 1) yield* action();
   }
 }

@@ -78,7 +78,7 @@ export class Requests implements Workload {
     return this.#registrations.has(entry?.by ?? '');
   }
 
-  /** The writes are all accepted before the first is appended, or all appended before the first is applied, or not. */
+  /** The writes pile up as accepted or as appended, are applied in batches of 16, or are each cancelled. */
   *burst(on: NodeName): Steps {
     const { swarm } = this.#sim;
     const size = swarm.aboveAPowerOfTwo([4, 5, 6, 6, 7, 8]);
