@@ -14,7 +14,7 @@ import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { invariantChecks } from '../../conformance/suite/scenarios/library.js';
 import { designOf } from '../../src/node/design.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
-import { replying } from '../support/alternatives/admin-wrappers.js';
+import { refusal, replying } from '../support/alternatives/admin-wrappers.js';
 import { VARIANTS } from '../support/alternatives/table.js';
 import { adapterWith } from '../support/alternatives/variant.js';
 import { DEFAULT_SEEDS, failuresIn, firstFailure } from '../support/explore.js';
@@ -84,6 +84,12 @@ const BEYOND_ALLOWANCES = [
   ['reports success for an RPC whose term has ended', 'repaired', /^breaks/, replying((next, kind) =>
     kind === 'RotateDEK' && next.is === 'answer' && next.outcome === 'unknown'
       ? { is: 'answer', code: 'OK', outcome: 'applied', response: { applied_index: '1' } } : next)],
+  ['denies the entry of such an RPC', 'repaired', /^breaks I27/, replying((next, kind) =>
+    kind === 'RegisterEncryptionWriter' && next.is === 'answer' && next.outcome === 'unknown'
+      ? refusal('not-leader') : next)],
+  ['reports a false index in a resync', 'repaired', /^breaks I29/, replying((next) =>
+    next.is === 'answer' && next.response?.leader_latest_applied_index !== undefined
+      ? { ...next, response: { ...next.response, leader_latest_applied_index: '999' } } : next)],
 ] as const satisfies readonly (readonly [string, string, RegExp, Design])[];
 
 for (const [fault, profile, kind, wrap] of BEYOND_ALLOWANCES) {

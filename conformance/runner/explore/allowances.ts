@@ -108,6 +108,7 @@ const OF_LEADERS: readonly Allowance[] = [
     outlivesCaller && expected === 'unknown' && got === 'done'),
   // A leader chooses its time limits (repair/bounded-wait, repair/bounded-hold).
   stopsAt('6E-2/liveness', ({ isShortTick, path }) => isShortTick && ['tickets', 'gate'].includes(path[0] ?? '')),
+  stopsAt('6E-2/liveness', ({ mayHaveExpired, of }) => mayHaveExpired && of === 'answer'),
   // Only one has raised its raft epoch, so their registrations will differ.
   stopsAt('repair/fresh-epoch', (one) => fieldOf(one) === 'epoch'),
   // A leader may count its own rotation as its registration.
@@ -186,14 +187,15 @@ const OF_RPCS: readonly Allowance[] = [
   // A leader may serve one RPC at a time.
   stopsAt('6E-1/admin-checks', (one) => one.behindCall && one.adminWaits && isQueueable(one)),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
-  permits('6E-1/sidecar-reports', ({ op, rpc, path }) =>
-    rpc === 'ResyncSidecar' && op !== 'admin' && path[0] === 'response'),
+  permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
+    && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),
   // An RPC may end with its term, or at its own next step. I12 and I27 judge what it answers.
   permits('base/leader-role', (one) => one.outlivedTerm && one.of === 'answer' && one.op !== 'admit'),
   stopsAt('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && differsInOutcome(one)),
   // A cancelled RPC may report the cancellation, or a refusal that was due anyway.
-  permits('6E-1/admin-codes', ({ cancelled, path: [field = ''], expected, got }) =>
-    cancelled && ['code', 'reasons'].includes(field) && expected !== 'OK' && got !== 'OK'),
+  permits('6E-1/admin-codes', ({ cancelled, underProposal, path: [field = ''], expected, got }) =>
+    cancelled && ['code', 'reasons'].includes(field) && expected !== 'OK' && got !== 'OK'
+    && (underProposal || expected !== 'UNKNOWN')),
 
   // A member may report its current epoch or its next. The design document lacks the fields of repair/bound-evidence.
   permits('6E-1/capability-check', (one) =>

@@ -58,6 +58,8 @@ export interface Situation {
   readonly guessesPurposes: boolean;
   /** Less time passes than a store may choose for its limits. */
   readonly isShortTick: boolean;
+  /** Such a tick has passed since the step's request began, and no longer one. */
+  readonly mayHaveExpired: boolean;
   /** The step's call was still open when the node applied the cutover. */
   readonly afterCutover: boolean;
   /** The step's call has finished the drain. */
@@ -105,6 +107,7 @@ export class Situations {
   readonly #requests = new Map<string, Step>();
   readonly #cancelled = new Set<string>();
   readonly #outlived = new Set<string>();
+  readonly #ticked = new Set<string>();
   readonly #drained = new Set<string>();
   readonly #openAtCutover = new Set<string>();
   /** By call, the raft keys that have been active since it began. */
@@ -118,6 +121,9 @@ export class Situations {
 
   beginStep(step: Step): void {
     this.#nodeOf(step.on).beginStep(step);
+    for (const [begun, { on }] of 'ms' in step ? this.#requests : []) {
+      if (on === step.on) this.#ticked[isShortTick(step) ? 'add' : 'delete'](begun);
+    }
     const name = requestNameOf(step);
     if (name === undefined || !('op' in step)) return;
     if (!this.#requests.has(name)) this.#requests.set(name, step);
@@ -222,15 +228,17 @@ export class Situations {
     const name = requestNameOf(step) ?? '';
     const request = this.#requests.get(name);
     const ok = okIn(reference);
-    const isBootstrap = request !== undefined && 'source' in request && request.source === 'bootstrap';
+    const rpc = request !== undefined && 'rpc' in request ? request.rpc : undefined;
+    const source = request !== undefined && 'source' in request ? request.source : undefined;
+    const isBootstrap = rpc === 'BootstrapEncryption' || source === 'bootstrap';
     const waitsInDrain = ok['phase'] === 'gated' && ok['waits'] === true;
     return {
-      rpc: request !== undefined && 'rpc' in request ? request.rpc : undefined,
+      rpc, mayHaveExpired: this.#ticked.has(name),
       bootstrap: isBootstrap ? repeatedBootstrap(reference.lastState) : undefined,
       promotesItself: 'member' in step && step.member === step.on,
       repeatsSnapshot: 'snapshot' in step && this.#snapshotIndexes.get(step.snapshot) === reference.lastState?.applied,
       guessesPurposes: reference.moment.op === 'sidecar.resync' && !reportsPurposes(this.#actual),
-      isShortTick: 'ms' in step && step.ms < 10_000,
+      isShortTick: isShortTick(step),
       afterCutover: this.#openAtCutover.has(name), afterDrain: this.#drained.has(name),
       outlivedTerm: this.#outlived.has(name), cancelled: this.#cancelled.has(name),
       drainAwaitsApply: waitsInDrain && reference.accepted.every((ticket) => this.#isOfAdmin(ticket)),
@@ -280,6 +288,9 @@ export function cutoverKeyOf({ made }: Moment): number | undefined {
   const change = made && changeOf(made);
   return change?.does === 'cutover' ? change.key : undefined;
 }
+
+/** A store's time limits are below 10 s (repair/bounded-wait). */
+const isShortTick = (step: Step): boolean => 'ms' in step && step.ms < 10_000;
 
 const requestNameOf = (step: Step): string | undefined =>
   'ticket' in step ? step.ticket : 'call' in step ? step.call : undefined;

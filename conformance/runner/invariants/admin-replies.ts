@@ -6,7 +6,10 @@
  */
 import type { AdminResponseMessage } from '../../protocol/admin-operations.js';
 import { PURPOSES } from '../../suite/oracle/entries.js';
+import { rowsIn } from '../../suite/oracle/rows.js';
 import { nodeIdOf } from '../../suite/scenarios/expand.js';
+import { nodeOf } from '../../suite/scenarios/payloads.js';
+import type { Standing } from '../../suite/scenarios/standing.js';
 import { BOTH_PURPOSES, rowOf, type LogState } from './log-state.js';
 import type { NodeContext } from './node-context.js';
 import { changeOf } from './places.js';
@@ -24,8 +27,7 @@ export function watchAdminReplies(group: Group): Rule {
     if (since === null) return;
     const name = rpcOf(request) ?? 'the join';
 
-    // A leader may register itself for an RPC, and then refuse it.
-    const own = request.entries.find((entry) => changeOf(entry) !== null && node.log.includes(entry));
+    const own = request.entries.find((entry) => isEntryOfRpc(entry, request) && node.log.includes(entry));
     const takesEffect = own !== undefined && group.states.at(node.log, own.index)?.verdict === 'takes-effect';
     if (takesEffect && answer.outcome === 'not-appended') {
       yield { expected: `"applied" or "unknown" for ${name}, whose entry is at ${own.index}`, got: '"not-appended"' };
@@ -40,6 +42,13 @@ export function watchAdminReplies(group: Group): Rule {
     }
     if (answer.response !== undefined) yield* replyIndex(request, answer.response, node, group);
   };
+}
+
+/** A leader may register itself for an RPC, and then refuse it. That registration is not the RPC's entry. */
+function isEntryOfRpc(entry: Standing, request: Request): boolean {
+  if (changeOf(entry) !== null) return true;
+  const leader = nodeIdOf(nodeOf(request.step.on));
+  return rpcOf(request) === 'RegisterEncryptionWriter' && rowsIn(entry.plain ?? '').some(({ node }) => node !== leader);
 }
 
 function postconditionOf(request: Request, node: NodeContext, { keys }: Group): Postcondition | undefined {
@@ -91,7 +100,8 @@ function* replyIndex(
   const rpc = rpcOf(request);
   const subject = `the index in the reply to ${rpc}`;
   const own = request.entries.at(-1);
-  if (rpc === 'RotateDEK' && own !== undefined) yield* oneOf(subject, [own.index], response.applied_index);
+  const isKeyChange = (rpc === 'RotateDEK' || rpc === 'BootstrapEncryption') && own !== undefined && changeOf(own);
+  if (isKeyChange) yield* oneOf(subject, [own.index], response.applied_index);
   if (rpc !== 'EnableStorageEnvelope' && rpc !== 'EnableRaftEnvelope') return;
 
   const field = rpc === 'EnableRaftEnvelope' ? 'cutover' : 'storageCutover';

@@ -45,8 +45,14 @@ export class LogRuleWatch implements Watcher {
   /** By the name of a snapshot or of an RPC, whether its node was damaged. Its receiver then is too. */
   readonly #fromDamaged = new Set<string>();
   readonly #snapshots = new Map<string, bigint>();
+  readonly #faultySteps: Set<number>;
 
-  constructor({ profile = 'repaired', reasons = {} }: Played, { keys, hidesCommit }: NonNullable<Played['setup']>) {
+  /** @param faultySteps gets each step whose node has a fault that the suite has injected */
+  constructor(
+    { profile = 'repaired', reasons = {} }: Played, { keys, hidesCommit }: NonNullable<Played['setup']>,
+    faultySteps: Set<number>,
+  ) {
+    this.#faultySteps = faultySteps;
     const states = new LogStates(keys, profile === 'repaired');
     this.#group = { profile, reasons, hidesCommit, keys, states, nodes: this.#nodes, snapshots: this.#snapshots };
     this.#rules = RULES.flatMap(([invariant, watch, only = profile]) =>
@@ -63,6 +69,7 @@ export class LogRuleWatch implements Watcher {
     if (moment.op === 'crash.now') for (const other of this.#nodes.values()) other.awaitsReplay = true;
 
     const request = this.#requests.take(moment, step, node);
+    if (node.hasInjectedFault || ('as' in step && step.as !== undefined)) this.#faultySteps.add(moment.step);
     if (!node.isSound) return;
     const observation = { moment, step, node, before, request, requests: this.#requests.of(moment.node) };
     for (const [invariant, rule] of this.#rules) {

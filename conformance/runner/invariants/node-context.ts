@@ -38,7 +38,11 @@ export class NodeContext {
 
   /** Does its log alone decide what it has to do? */
   get isSound(): boolean {
-    return this.state !== undefined && !this.state.halted && !this.isDamaged && !this.#hadFailingDisk;
+    return this.state !== undefined && !this.state.halted && !this.hasInjectedFault;
+  }
+
+  get hasInjectedFault(): boolean {
+    return this.isDamaged || this.#hadFailingDisk;
   }
 
   get unapplied(): readonly Standing[] {

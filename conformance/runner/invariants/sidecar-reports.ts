@@ -24,6 +24,11 @@ export function watchSidecarReports(group: Group): Rule {
     yield* rows(response, possible, request, subject);
     // The published reply to a resync lacks the cutovers.
     if (rpc === 'ResyncSidecar' && group.profile === 'proposal') return;
+    const index = BigInt(response.leader_latest_applied_index ?? oldest);
+    if (rpc === 'ResyncSidecar' && (index < oldest || index > node.highestWritten)) {
+      const expected = `${subject('the applied index')} is from ${oldest} to ${node.highestWritten}`;
+      yield { expected, got: `it is ${index}` };
+    }
     const ofStorage = possible.map(({ storageCutover }) => storageCutover);
     const { raft_envelope_cutover_index: cutover, storage_envelope_active: isStorageActive } = response;
     yield* oneOf(subject('the cutover index'), possible.map((state) => state.cutover), cutover);

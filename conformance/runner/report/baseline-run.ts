@@ -70,5 +70,6 @@ export function recordRun(
   writeBaselineText(file, baselineText(list, report.baseline, report.failures, causes));
   if (!keepsVersion || !isOlder(version, packageVersion())) return [];
   return [`${file.path} keeps its version, ${version}, since only a selection was recorded. `
-    + 'It guards no newer check that the profile allows to fail, until you record a whole run, without --run'];
+    + 'It guards no newer check that the profile allows to fail, until you record a whole run, without --run'
+    + (isOlder(version, HISTORIES_SINCE) ? '. Until then, its lines for random histories are ignored' : '')];
 }

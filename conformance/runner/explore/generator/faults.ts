@@ -65,6 +65,7 @@ export class Faults {
     if (swarm.has('twin', 35) || followsFailedWrite) yield* this.#audit(on);
     for (const node of others) yield* this.#raft.start(node);
     if (swarm.sometimes('early snapshots', 60)) yield* this.#raft.takeSnapshot(on);
+    if (followsFailedWrite) yield* this.#sendSnapshot(on);
     if (swarm.sometimes('late replay', 70)) return;
     yield* this.#raft.learn(on, this.#sim.applied(on));
     yield* this.#raft.apply(on);
@@ -145,6 +146,13 @@ export class Faults {
     const due = sim.log(step.on).slice(sim.applied(step.on), Number(sim.cluster.running.get(step.on)?.commit ?? 0));
     const hasKeyEntry = op === 'apply' && due.some((entry) => changeOf(entry) !== null);
     return hasKeyEntry ? FAULT_RATE_AT_KEY_ENTRIES : FAULT_RATES[op] ?? 1;
+  }
+
+  /** Before its replay, a node's sidecar may be ahead of its state. Only a receiver shows what its snapshot then has. */
+  *#sendSnapshot(from: NodeName): Steps {
+    const sim = this.#sim;
+    const on = this.#raft.members.find((node) => sim.works(node) && sim.applied(node) < sim.applied(from));
+    if (on !== undefined) yield* this.#raft.install(on, yield* this.#raft.takeSnapshot(from));
   }
 
   /** On real files the whole process dies, so the other nodes are shut down first. @returns those nodes */
