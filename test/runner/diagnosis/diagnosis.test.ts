@@ -135,7 +135,7 @@ test.serial("a node's own entry that does not decrypt is not called plaintext", 
 
 test.serial('a correct halt is told by what the node lacks, and a repeated error by its first step', async (t) => {
   // These would break before the halt.
-  const skip = ['invariants/i{3,7,8,16}-*'];
+  const skip = ['invariants/i{3,7,8,16,24,26}-*'];
   const causeOf = async (mutant: string, id: string) =>
     (await runReference(['--mutant', mutant], { run: [`${id}/**`], skip })).report.causes?.[0];
   t.regex((await causeOf('cut-takes-the-rest', 'keys/complete-through'))?.expected ?? '', /^n1 has not lost entry 3/);

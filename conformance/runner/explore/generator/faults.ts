@@ -71,6 +71,15 @@ export class Faults {
     yield* this.#raft.apply(on);
   }
 
+  /** The node's next apply writes the sidecar, and fails to write the store. */
+  *failApply(on: NodeName): Steps {
+    yield* this.#raft.learn(on);
+    yield { on, op: 'disk.fail', what: 'fsm', from: 1 };
+    yield { on, op: 'apply', may };
+    yield { on, op: 'disk.heal' };
+    yield* this.restart(on, true);
+  }
+
   /** Keeps a copy of a file, or puts an earlier one back. */
   *backUpOrRestore(on: NodeName): Steps {
     const { swarm, capabilities, avoidsFlaws } = this.#sim;

@@ -150,6 +150,7 @@ export class HistoryGenerator {
     const [next = raft.source ?? raft.focus] = others;
     if (swarm.percent(60)) yield* raft.catchUp(next);
     if (yield* this.#beginTerm(next, false)) yield* this.#serve();
+    if (!sim.avoidsFlaws && swarm.percent(30)) yield* this.#failKeyChange();
 
     for (const on of raft.members) yield* raft.catchUp(on);
     yield* this.#faults.restoreOldest();
@@ -157,6 +158,14 @@ export class HistoryGenerator {
       if (swarm.percent(20)) yield* raft.compact(on);
       if (on === raft.focus || swarm.percent(60)) yield* this.#faults.restart(on);
     }
+  }
+
+  /** The faults of a history are often used up early. This one hits a leader with a long past, at a rotation. */
+  *#failKeyChange(): Steps {
+    yield* this.#send('rotation');
+    yield* this.#raft.commit();
+    const on = this.#raft.source;
+    if (on !== null) yield* this.#faults.failApply(on);
   }
 
   /** The leader answers every caller, takes a write, and serves an operator. */
