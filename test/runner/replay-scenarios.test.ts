@@ -38,7 +38,7 @@ test.serial('a scenario of a user fails with exit code 1, and what is not declar
   const failing = await cutcheck(['replay', file]);
   t.is(failing.code, 1, failing.stderr);
   t.regex(failing.stdout, /failed mine\/wrong\/never-so · base\/applied-index\n +It is not so\.\n +at +step 3, n1\.state · applied\n +expected the applied index is 7\n +got +the applied index is 0\n/);
-  t.regex(failing.stdout, /^failed · 1 check: 0 passed, 1 failed · invariants: 7 kept$/m);
+  t.regex(failing.stdout, /^failed · 1 check: 0 passed, 1 failed · invariants: 9 kept$/m);
   const unable = await cutcheck(['replay', file, '--', ...puppet('well')]);
   t.is(unable.code, 5);
   t.regex(unable.stdout, /^not run: the adapter does not declare level L1$/m);

@@ -22,7 +22,7 @@ test.serial('a scenario of the suite is shown step by step: requests, answers, w
   t.regex(stdout, /^scenario start\/applies-nothing\n.+\ncutcheck reference .* · profile repaired · disk dir · seed [0-9a-f]{16}\n/);
   t.regex(stdout, /^step 3 · n1 learns the commit index\.\n {4}→ n1 commit \{to: "5"\}\n {4}← ok \{\} [\d.]+ ms\n {4}~ n1 log\.commit "0" → "5"$/m);
   t.regex(stdout, /^ {4}passed start\/applies-nothing\/nothing-applied · base\/start$/m);
-  t.regex(stdout, /^nothing failed · 3 checks: 3 passed · invariants: 7 kept$/m);
+  t.regex(stdout, /^nothing failed · 3 checks: 3 passed · invariants: 9 kept$/m);
   t.notRegex(stdout, /reset|\u001b/);
   t.deepEqual(stepsOf(stdout), [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
   t.false(stdout.split('\n').some((line) => /[0-9a-f]{40}/.test(line)), 'long values are cut');

@@ -56,7 +56,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['a name of two kinds', member(9, 'call', 'boot'), /^step 10: call: expected a new name, got "boot", which an entry of n1 has$/],
   ['a name that an entry of the scenario has', (steps, all) => { all['entries'] = { boot: { empty: true } }; steps.splice(1, 0, { on: 'n1', op: 'append', entries: ['boot'] }); }, /^step 5: entry: expected a new name, got "boot", which an entry of this scenario has$/],
   ['the last by name', member(3, 'entry', 'last'), /^step 4: entry: expected another name than "last"/],
-  ['more proposals than a node remembers', (steps) => { for (let at = 0; at < 100; at += 1) steps.push({ on: 'n1', op: 'propose', source: 'client-write', payload: { text: 'x' }, ticket: `many-${at}` }); }, /^expected at most 100 steps "propose" on n1, since a node may forget older ones, got 102$/],
+  ['more proposals than a node remembers', (steps) => { for (let at = 0; at < 100; at += 1) steps.push({ on: 'n1', op: 'propose', source: 'client-write', payload: { text: 'x' }, ticket: `many-${at}` }); steps.push({ on: 'n1', op: 'state', checks: says({ ok: { tickets: { $count: 1 } } }) }); }, /^expected at most 100 steps "propose" on n1, since a node may forget older ones, got 102$/],
   ['a condition of no name', member(8, 'if', 't-two'), /^step 9: if: expected the name of a ticket, call, entry or snapshot from an earlier step \(term-1, t-boot, boot, t-one\), got "t-two"$/],
   ['a check on a condition', member(8, 'checks', says({ ok: { form: 'plain' } })), /^step 9: if: the store may refuse "t-one", so the check "x" must also accept a refusal$/],
   ['an unknown phase', member(10, 'until', 'closed'), /^step 11: until: expected "idle" or "gated" or .*, got "closed"$/],
