@@ -21,7 +21,7 @@ test('a scenario is played step by step, judged, watched, and reported', async (
   const { report, events } = await run('well', [one, still]);
   t.deepEqual(kinds(report), []);
   t.like(report, { verdict: 'conformant', partial: null, scenarios: { run: 2, passed: 2, synced: 0 }, crashes: { asked: 'none', run: 0 }, vectors: { cases: 0 }, holesExposed: [] });
-  t.is(report.summary.passed, 6 + 7, 'six checks and seven invariants');
+  t.is(report.summary.passed, 6 + 9, 'six checks and nine invariants');
   t.deepEqual(events.flatMap((event) => event.type === 'request' && event.case === 'extra/toy/still' ? [event.op] : []), ['open', 'state', 'append', 'commit', 'state', 'reset']);
   t.true(events.every((event) => eventSchema.safeParse(event).success));
   t.true(reportSchema.safeParse(report).success);
@@ -69,7 +69,7 @@ test('a step that does not come to what it may fails the checks behind it, in wo
   const { report } = await run('append-refused', [one]);
   t.true(report.failures.every(({ kind }) => kind === 'setup'), kinds(report).join());
   t.is(report.failures.length, 5);
-  t.is(report.summary.failed, 5 + 7, 'the invariants were seen nowhere');
+  t.is(report.summary.failed, 5 + 9, 'the invariants were seen nowhere');
   t.is(report.failures[0]?.got, 'n1.append returned refused (log-gap) instead of ok');
   t.deepEqual(report.failures[0]?.step, { number: 2, node: 'n1', op: 'append' });
 });
@@ -106,7 +106,7 @@ test('what was not declared is not sent, and the report says what it would need'
   const find: Small = { ...still, id: 'toy/find', steps: [...begin, { on: 'n1', op: 'close' }, { on: 'n1', find: { text: 'canary', in: ['log'] }, checks: [{ check: 'found', clause: 'base/log-append', says: 'It is there.', expect: { ok: { found: true } } }] }] };
   const { report, events } = await run('well', [find, still], { declared: { caps: [] } });
   // The last three are the two searches of the disks, and I18, which needs a compaction.
-  t.like(report, { verdict: 'conformant', summary: { passed: 1 + 7 }, notRequired: { unsupported: 1 + ofLeaders.checks + 3 } });
+  t.like(report, { verdict: 'conformant', summary: { passed: 1 + 9 }, notRequired: { unsupported: 1 + ofLeaders.checks + 3 } });
   t.deepEqual(report.undeclared, [{ what: 'disk.dir', checks: 1 }, ofLeaders]);
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(13 checks\)/);
   const below = await run('well', [still], { declared: { level: 'L0' } });
@@ -128,7 +128,7 @@ test('a broken invariant fails under repaired, and under proposal only report.js
   t.is(repaired.report.verdict, 'nonconformant');
   t.deepEqual((await run('state-without-wrap', [one], { profile: 'proposal' })).report.holesExposed, [], 'the scenario is not about the hole');
   const { report, events } = await run('state-without-wrap', [{ ...one, id: 'holes/h1' }], { profile: 'proposal' });
-  t.like(report, { verdict: 'conformant', holesExposed: ['H1'], chapters: { proposal: { passed: 4, run: 4 }, repair: { passed: 7, run: 8 } } });
+  t.like(report, { verdict: 'conformant', holesExposed: ['H1'], chapters: { proposal: { passed: 6, run: 6 }, repair: { passed: 7, run: 8 } } });
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /does not require: \d+ passed, 1 failed\nfindings exposed: none/);
 });
 

@@ -169,11 +169,11 @@ export class PuppetNode implements Operations {
     return {
       ...this.fsm, applied: `${this.fsm.applied}`, cutover: `${cutover}`, wrap: this.wraps(), halted: this.#halted,
       sidecar: { index: `${index}`, cutover: `${cutover}`, storage: false, storage_cutover: '0' }, epochs: { storage: epoch, raft: epoch },
-      keys: [
+      keys: !this.#hasKeys ? [] : [
         { id: STORAGE_KEY_ID, purpose: 'storage', epoch: 0, loaded: true, active: true },
         { id: KEY.id, purpose: 'raft', epoch: 0, loaded: true, active: true },
       ],
-      registry: [{ dek_id: KEY.id, full_node_id: `${fullNodeId('n1')}`, first_seen: 0, last_seen: 0 }],
+      registry: !this.#hasKeys ? [] : [{ dek_id: KEY.id, full_node_id: `${fullNodeId('n1')}`, first_seen: 0, last_seen: 0 }],
       log: { first: this.last === 0 ? '0' : `${this.first}`, last: `${this.last}`, commit: `${this.#commit}` },
     };
   }
@@ -194,6 +194,13 @@ export class PuppetNode implements Operations {
     [this.fsm, this.log, this.#commit] = [fsm, [], Math.max(this.#commit, fsm.applied)];
     this.write('fsm', fsm);
     return { applied: `${fsm.applied}` };
+  }
+
+  /** Its keys are fixed. It reports them once it has applied a bootstrap, a snapshot or the cutover. */
+  get #hasKeys(): boolean {
+    const payloads = this.log.filter(({ index }) => Number(index) <= this.fsm.applied)
+      .flatMap(({ data }) => proposalPayload(Buffer.from(data, 'hex')) ?? []);
+    return this.first > 1 || this.wraps() || payloads.some((payload) => keyChange(payload)?.does === 'bootstrap');
   }
 
   get first(): number {

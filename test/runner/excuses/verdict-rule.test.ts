@@ -196,6 +196,7 @@ test('a follower that refuses an entry fails, unless a check has already failed 
     ],
   });
   const selection = { run: ['extra/toy/append/*'] };
-  t.deepEqual((await run(appending('0'), { append: refuses }, selection)).failed, ['append/after']);
+  t.deepEqual((await run(appending('0'), { append: refuses }, selection)).failed,
+    ['append/after', 'invariants/i25-log-append']);
   t.deepEqual((await run(appending('1'), { append: refuses }, selection)).failed, ['append/before']);
 });
