@@ -108,9 +108,9 @@ test('what was not declared is not sent, and the report says what it would need'
   // The last three are the two searches of the disks, and I18, which needs a compaction.
   t.like(report, { verdict: 'conformant', summary: { passed: 1 + 9 }, notRequired: { unsupported: 1 + ofLeaders.checks + 3 } });
   t.deepEqual(report.undeclared, [{ what: 'disk.dir', checks: 1 }, ofLeaders]);
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(13 checks\)/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(20 checks\)/);
   const below = await run('well', [still], { declared: { level: 'L0' } });
-  t.like(below.report, { verdict: 'nothing-ran', undeclared: [{ what: 'level L1', checks: 1 + 7 + 3 }, ofLeaders] });
+  t.like(below.report, { verdict: 'nothing-ran', undeclared: [{ what: 'level L1', checks: 1 + 9 + 3 }, ofLeaders] });
   const silent = await run('state-without-sidecar', [one], { skip: ['invariants/*'] });
   t.deepEqual(kinds(silent.report), ['extra/toy/one unsupported']);
   t.is(silent.report.failures[0]?.check, 'extra/toy/one/recorded');

@@ -103,6 +103,9 @@ const OF_LEADERS: readonly Allowance[] = [
     ['role', 'snapshot.install'].includes(op) && expected === 'unknown' && got === 'admitted'),
   permits('6E-2/proposal-resolved-once', ({ path, expected, got }) =>
     path[0] === 'tickets' && expected === 'cancelled' && got === 'unknown'),
+  // After a drop, a leader may answer at once, where the reference proposes again and is then refused.
+  permits('6E-2/proposal-resolved-once', ({ op, path, got }) =>
+    op === 'admit' && path.at(-1) === 'reasons' && hasReason(got, 'proposal-dropped')),
   // A key change may outlive its caller. I20 judges every other change of an answer.
   permits('6E-2/liveness', ({ outlivesCaller, expected, got }) =>
     outlivesCaller && expected === 'unknown' && got === 'done'),
