@@ -3,7 +3,7 @@ import test from 'ava';
 import { Refused } from '../../conformance/adapters/serve.js';
 import type { Step } from '../../conformance/suite/scenarios/schema.js';
 import { delaying } from '../support/alternatives/admin-wrappers.js';
-import { elect, may, on, propose, rotation, start, sync } from '../support/alternatives/histories.js';
+import { elect, may, on, propose, rotation, start, stepDown, sync } from '../support/alternatives/histories.js';
 import { playHistory } from '../support/alternatives/variant.js';
 import { differing, handled, type Design } from '../support/other-designs.js';
 
@@ -43,3 +43,17 @@ for (const [title, wrap, steps, isViolated] of ROWS) {
     t.is(violations.some(([invariant]) => invariant === 'I11'), isViolated);
   });
 }
+
+test.serial('a late answer to a call of an earlier term promises nothing', async (t) => {
+  const knowsItsOutcome: Design = (adapter) => differing(adapter, {
+    'cutover.step': async (args, node) => {
+      const reply = await handled(adapter, 'cutover.step')(args, node);
+      const answer = { is: 'applied', index: '4', already: false } as const;
+      return 'answer' in reply && reply.answer ? { ...reply, answer } : reply;
+    },
+  });
+  const steps = [...cutOver.slice(0, -1), stepDown, elect('second'), ...cutOver.slice(-1), write];
+  const { violations, played } = await playHistory([{ wrap: knowsItsOutcome }], steps);
+  t.true('refused' in (played.moments.at(-1)?.outcome ?? {}));
+  t.deepEqual(violations, []);
+});

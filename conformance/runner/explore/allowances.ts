@@ -192,6 +192,14 @@ const OF_RPCS: readonly Allowance[] = [
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),
+  // It may have been answered before its caller cancelled.
+  permits('6E-1/sidecar-reports', ({ rpc, op, of }) =>
+    rpc === 'ResyncSidecar' && op === 'admin.expire' && of === 'answer'),
+  // If a rotation overtakes the leader's registration for an RPC, it may register again, or refuse the RPC.
+  stopsAt('6E-2/writer-registered', (one) => fieldOf(one) === 'is' && one.op === 'admin.poll'
+    && [one.referenceRefusal, one.refusal].some((reasons) => hasReason(reasons, 'writer-not-registered'))),
+  // An RPC may wrap its entry as soon as that registration is applied, between two entries of one apply. I21 judges it.
+  stopsAt('6E-2/writer-registered', (one) => one.underProposal && one.rpc !== undefined && fieldOf(one) === 'key'),
   // An RPC may end with its term, or at its own next step. I12 and I27 judge what it answers.
   permits('base/leader-role', (one) => one.outlivedTerm && one.of === 'answer' && one.op !== 'admit'),
   stopsAt('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && differsInOutcome(one)),

@@ -32,6 +32,8 @@ export class LeaderWatch implements Watcher {
   readonly #told = new Map<string, Told>();
   /** The calls that have their answer: it is told once. */
   readonly #answered = new Set<string>();
+  /** By node, the calls that it has had so far. */
+  readonly #callsOf = new Map<string, Set<string>>();
   /** The names of the calls of `EnableRaftEnvelope`. */
   readonly #rpcs = new Set<string>();
   /** The node of each admin RPC or join that has not returned. */
@@ -64,7 +66,10 @@ export class LeaderWatch implements Watcher {
   #checkWritable(seen: Seen): void {
     const { moment, step, effective, watched, found } = seen;
     const { node, op, outcome } = moment;
+    if ('call' in step) this.#callsOf.set(node, new Set(this.#callsOf.get(node)).add(step.call));
     if (op === 'role' && 'ok' in outcome && 'is' in step) {
+      // A late answer to a call of an earlier term promises nothing about this one.
+      for (const call of this.#callsOf.get(node) ?? []) this.#answered.add(call);
       this.#told.delete(node);
       if (step.is === 'leader') this.#leads.set(node, new Set());
       else this.#leads.delete(node);
