@@ -88,7 +88,8 @@ withGo('a check that passes only because the kit answers it is marked', async (t
 withGo('a resync that does not wait fails, unless the kit keeps the commit index from the store', async (t) => {
   const scenario = 'admin/what-a-sidecar-says';
   const doesNotWait: Edit = ['6e1_sidecar_reports.go', 'n.state.Applied >= commit', 'commit >= 0'];
-  t.deepEqual(failed(await judge(goStore, [doesNotWait], [`${scenario}/*`])), [`${scenario}/committed-keys`]);
+  t.deepEqual(failed(await judge(goStore, [doesNotWait], [`${scenario}/*`])),
+    [`${scenario}/committed-keys`, 'invariants/i29-sidecar-reports']);
   const withheld = await judge(goStore, [...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], [`${scenario}/*`]);
   t.deepEqual(failed(withheld), []);
   t.deepEqual(withheld.not_run?.map(({ check }) => check), [`${scenario}/committed-keys`]);

@@ -11,7 +11,7 @@ export interface HistoryBug {
 }
 
 export const GO_BUGS = {
-  'install-forgets-pending': { does: 'forgets its unapplied entries at an install', seed: 26, kind: /I3[01]|I[125]$/ },
+  'install-forgets-pending': { does: 'forgets its unapplied entries at an install', seed: 51, kind: /I3[01]|I[125]$/ },
   'truncation-forgets-pending': { does: 'forgets them at a truncation', seed: 2, kind: /I3[01]|I[125]$/ },
   'scan-reads-one-page': { does: 'looks at only 64 unapplied entries', seed: 33, kind: /I3[01]|I[125]$/ },
   'guard-opens-with-active-key': { does: 'unwraps with the active key at its start', seed: 17, kind: /I2$/ },
