@@ -223,6 +223,9 @@ const OF_RPCS: readonly Allowance[] = [
   stopsAt('6E-1/capability-check', ({ promotesItself, beforeNoOp, expected, got, refusal = [] }) =>
     promotesItself && expected === 'probes' && got === 'answer'
     && (refusal.length === 0 || (beforeNoOp && hasReason(refusal, 'member-not-capable')))),
+  // A leader may read the rows of a joining node before or after it asks for that node's report.
+  stopsAt('repair/bound-evidence', ({ op, got, referenceRefusal }) =>
+    op === 'members.add' && got === 'probes' && hasReason(referenceRefusal, 'node-id16-taken')),
   // A leader may accept a member that has applied the last key change.
   stopsAt('repair/bound-evidence', (one) => one.sidecarAhead && ['is', 'code'].includes(fieldOf(one))),
   // Before the bootstrap, a leader may delay a join until its no-op or a key entry is applied, or refuse it.
