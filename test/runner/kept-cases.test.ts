@@ -146,7 +146,12 @@ test.serial('a fault that the recording lacks fails a replay, unless a repair in
     // A repair excuses the faults of the requests that it invalidates, but no panic.
     const invalid = repaired.events.find((event) => event.type === 'reply' && event.reply?.['fault'] !== undefined);
     const panic = { fault: { message: 'a new bug', panic: true } };
-    const panics = filtered(({ id }) => invalid?.type === 'reply' && id === invalid.id ? panic : undefined);
+    const requests = repaired.events.flatMap((event) => event.type === 'request' ? event : []);
+    const at = requests.findIndex(({ id }) => invalid?.type === 'reply' && id === invalid.id);
+    const op = requests[at]?.op;
+    const nth = requests.slice(0, at + 1).filter((one) => one.op === op).length;
+    const panics = filtered((request, _ok, earlier) =>
+      request.op === op && earlier.filter((one) => one.op === op).length === nth ? panic : undefined);
     t.true((await resent(text, ['cutcheck', 'reference', '--virtual'], { start: panics })).failed, `${name} panic`);
   }
 });

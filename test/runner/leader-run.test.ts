@@ -187,7 +187,7 @@ const broken: readonly [how: string, faults: Faults, invariant: string, got: Reg
   ['leaves the cutover out of snapshots', { 'snapshot.take': saying(/(?<="data":".{36}).{16}/g, '0'.repeat(16)) }, 'i7-snapshot-carries-cutover', /0/],
   ['does not wrap', on('n2', { state: but({ wrap: false }) }), 'i8-applied-means-sealing', /switch is off/],
   ['has not loaded its key', on('n2', { state: saying(/"loaded":true/g, '"loaded":false') }), 'i9-key-present', /key is not loaded/],
-  ['changes the registry when it starts', on('n2', { state: ({ node, line }) => line().replace(/"last_seen":0/, `"last_seen":${node.fsm.applied === 0 ? node.sidecar.epoch : 0}`) }), 'i10-replay-total', /under key 8 with epochs 0 to 1/],
+  ['changes the registry when it starts', on('n2', { state: ({ node, line }) => line().replace(/"last_seen":0/, `"last_seen":${node.sidecar.epoch - 1}`) }), 'i10-replay-total', /under key 8 with epochs 0 to 1/],
   ['stays closed', { state: but((_, { node }) => [...node.calls.values()].some(({ phase }) => phase === 'idle') ? { gate: { users: 'closed', admins: 'open' } } : {}) }, 'i11-ok-means-writable', /gate is closed/],
   ['refuses writes after the cutover', { propose: ({ node }) => node.wraps() ? { refused: { reasons: ['writer-not-registered'] } } : undefined }, 'i11-ok-means-writable', /refused \(writer-not-registered\)/],
   ['says no and does it', { 'cutover.step': no, 'cutover.poll': no, 'cutover.expire': no }, 'i12-no-means-never', /cutover entry is committed at 3/, ['extra/toy/expired/stays']],

@@ -41,7 +41,8 @@ for (const cell of [AUDITED, EXCUSED_AUDIT]) {
 
 test.serial('a flaw that repeats, in an older check and in the audit, hides no fault that occurs once', async (t) => {
   const { report } = await play(AUDITED, both(wrongLease, inPlays([1], forgetsTickets)));
-  t.deepEqual(failedIn(report), ['same-state', 'as-found', 'as-leader', 'restarted', 'writes']);
+  t.deepEqual(failedIn(report),
+    ['same-state', 'as-found', 'as-leader', 'restarted', 'writes', 'i24-same-log-same-state']);
 });
 
 test.serial('a fault that only the second or the third play meets fails its check too', async (t) => {
@@ -138,7 +139,7 @@ test.serial('a random history that goes wrong once fails the run', async (t) => 
   const report = await playHistory(1, inPlays([1], changing('n1', 'state', (ok) => ok['chain'] = '00')));
   t.is(report.verdict, 'nonconformant');
   t.deepEqual(report.failures.map((one) => `${nameOf(one.check)} ${one.case}`),
-    ['i13-no-sealed-bytes explored/seed-1']);
+    ['i13-no-sealed-bytes explored/seed-1', 'i24-same-log-same-state explored/seed-1']);
 });
 
 const haltsAtOnce: Fault = ({ op }, _, earlier) =>

@@ -35,8 +35,6 @@ const RULES: readonly (readonly [Invariant, (group: Group) => Rule, Profile?])[]
   ['I32', watchEpochs, 'repaired'],
 ];
 
-export const isLogRule = (invariant: Invariant): boolean => RULES.some(([name]) => name === invariant);
-
 export class LogRuleWatch implements Watcher {
   readonly #group: Group;
   readonly #rules: readonly (readonly [Invariant, Rule])[];

@@ -169,7 +169,7 @@ export class PuppetNode implements Operations {
     return {
       ...this.fsm, applied: `${this.fsm.applied}`, cutover: `${cutover}`, wrap: this.wraps(), halted: this.#halted,
       sidecar: { index: `${index}`, cutover: `${cutover}`, storage: false, storage_cutover: '0' }, epochs: { storage: epoch, raft: epoch },
-      keys: !this.#hasKeys ? [] : [
+      keys: !this.#hasKeys && !this.wraps() ? [] : [
         { id: STORAGE_KEY_ID, purpose: 'storage', epoch: 0, loaded: true, active: true },
         { id: KEY.id, purpose: 'raft', epoch: 0, loaded: true, active: true },
       ],
@@ -196,11 +196,11 @@ export class PuppetNode implements Operations {
     return { applied: `${fsm.applied}` };
   }
 
-  /** Its keys are fixed. It reports them once it has applied a bootstrap, a snapshot or the cutover. */
+  /** Its keys are fixed. It reports them once it has applied a bootstrap or a snapshot. */
   get #hasKeys(): boolean {
     const payloads = this.log.filter(({ index }) => Number(index) <= this.fsm.applied)
       .flatMap(({ data }) => proposalPayload(Buffer.from(data, 'hex')) ?? []);
-    return this.first > 1 || this.wraps() || payloads.some((payload) => keyChange(payload)?.does === 'bootstrap');
+    return this.first > 1 || payloads.some((payload) => keyChange(payload)?.does === 'bootstrap');
   }
 
   get first(): number {

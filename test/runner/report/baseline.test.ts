@@ -138,7 +138,10 @@ test('each new case of a known invariant is a new failure, and only those are sh
   t.is(exitCodeOf(report.verdict, report.baseline), 1);
   t.deepEqual(reportSchema.parse(report), report);
   const printed = consoleOf(tallied, report, null, pc.createColors(false));
-  t.deepEqual(printed.match(/^new failure.*/gm), [`new failure: ${I1} in s/b`, `new failure: ${I1} in explored/seed-4`]);
+  t.deepEqual(printed.match(/^new failure.*/gm), [
+    `new failure: ${I1} in s/b`,
+    `new failure: ${I1} in explored/seed-4; its case is new in cutcheck 0.17.0, and the list is older`,
+  ]);
   for (const text of [printed, junitOf(tallied)]) t.true(text.includes('s/b') && !text.includes('s/a'), text);
   t.deepEqual(differing(BY_CASE, [[I1, 's/a', 'exited']]), [`changed ${I1}`]);
 });
