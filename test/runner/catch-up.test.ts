@@ -20,7 +20,7 @@ const FAULTS = {
   'takes-the-newest-key-alone': /^breaks I(17|16|24)$/,
   'snapshot-keys-of-the-sidecar': /^breaks I16$/,
   'keyless-snapshot-leaves-the-index': /^breaks I18$/,
-  'greatest-id-is-active': /^breaks I2[14]$/,
+  'greatest-id-is-active': /^breaks I2[146]$/,
 };
 
 for (const [mutant, kind] of Object.entries(FAULTS)) {

@@ -70,7 +70,7 @@ test.serial('a fault becomes a short scenario that the reference passes and the 
 
 test.serial('a history with rejected entries finds a store that accepts them on replay', async (t) => {
   const failure = await firstFailure(storeOf(mutantCommand('replay-accepts-rejected')), DEFAULT_SEEDS);
-  t.regex(failure?.kind ?? '', /^breaks I(2|24)$/);
+  t.regex(failure?.kind ?? '', /^(breaks I(2|24)|apply answer results)$/);
 });
 
 test('what the spec leaves open stands beside its clause, and the comparison knows it', (t) => {

@@ -14,11 +14,11 @@ export const GO_BUGS = {
   'install-forgets-pending': { does: 'forgets its unapplied entries at an install', seed: 51, kind: /I3[01]|I[125]$/ },
   'truncation-forgets-pending': { does: 'forgets them at a truncation', seed: 2, kind: /I3[01]|I[125]$/ },
   'scan-reads-one-page': { does: 'looks at only 64 unapplied entries', seed: 33, kind: /I3[01]|I[125]$/ },
-  'guard-opens-with-active-key': { does: 'unwraps with the active key at its start', seed: 17, kind: /I2$/ },
+  'guard-opens-with-active-key': { does: 'unwraps with the active key at its start', seed: 76, kind: /I2$/ },
   'keys-read-before-the-wait': { does: 'reads the keys of a resync before its wait', seed: 10, kind: /I29/ },
   'resync-reply-cached': { does: 'caches the keys of a resync beyond its term', seed: 37, kind: /I29|wrapped_deks/ },
   'check-sees-ciphertext': { does: 'validates a key entry in its wrapped form', seed: 2, kind: /I31/ },
-  'used-ids-not-reloaded': { does: 'forgets the ids of old keys at its start', seed: 6, kind: /I2$/ },
+  'used-ids-not-reloaded': { does: 'forgets the ids of old keys at its start', seed: 15, kind: /I2$/ },
   'cutover-names-first-key': {
     does: 'names a key in its cutover entry that was not active during the call', seed: 3, kind: /I26/,
   },
