@@ -66,7 +66,7 @@ const MISTAKES: Readonly<Record<string, readonly [race: string, message: RegExp,
   ],
   'registers its waiter after a timer': ['write-x-apply', /waits for a timer .*never returns/, listensAfter(TIMER)],
   'lets a write miss the opening of the gate': [
-    'gated-write-x-apply', /never returns.*waits at the gate/, ...writerWaitsAfter(CALLBACK),
+    'gated-write-x-apply', /never returns.*a wake-up that was missed/, ...writerWaitsAfter(CALLBACK),
   ],
   'counts a write after a file operation with a callback': [
     'write-x-cutover', /is plaintext.*\(6E-2\/intake\)/, gate('const proposal =', `${CALLBACK} const proposal =`),

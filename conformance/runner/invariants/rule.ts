@@ -45,5 +45,5 @@ type Value = string | number | bigint | boolean;
 export function oneOf(subject: string, permitted: readonly Value[], got: Value | undefined): Breach[] {
   const texts = [...new Set(permitted.map(String))];
   if (got === undefined || texts.includes(String(got))) return [];
-  return [{ expected: `${subject} is ${texts.join(' or ')}`, got: `${subject} is ${got}` }];
+  return [{ expected: `${subject} to be ${texts.join(' or ')}`, got: `${got}` }];
 }

@@ -32,6 +32,8 @@ export class Simulation {
   readonly entries: Record<string, ScenarioEntry>;
   /** The newest term. */
   term = 0;
+  /** After this number of operations, no further round or repetition begins. A burst raises it by its own length. */
+  maxLength = 210;
   readonly #play: Play;
   readonly #logStates: LogStates;
   #names = 0;
@@ -53,6 +55,10 @@ export class Simulation {
   /** The number of operations so far. */
   get length(): number {
     return this.#play.moments.length;
+  }
+
+  get hasRoom(): boolean {
+    return this.length < this.maxLength;
   }
 
   name(kind: string): string {

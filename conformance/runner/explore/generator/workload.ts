@@ -16,4 +16,6 @@ export interface Workload {
   anything(on: NodeName): Steps;
 }
 
+export type Task = keyof Workload;
+
 export type Action = (on: NodeName) => Steps<unknown>;
