@@ -117,14 +117,16 @@ export async function killMatrix({ mutants, only, suite: given, recorded, claime
 
   const inOrder = ordered(mutants, kills);
   const bases = orderedBases([...failing].flatMap(([base, of]) => [...of].map(([check, answers]): BaseFailure => ({ base, check, answers }))));
-  findings.push(...judgeClaims(chosen, inOrder, clauseOf));
+  // Without the record, a short run plays only the mutants that list their own claims.
+  const isPartial = claimed && recorded === null;
+  findings.push(...judgeClaims(chosen.filter(({ claims }) => !isPartial || claims.length > 0), inOrder, clauseOf));
   if (recorded !== null && claimed) {
     findings.push(...judgePart(recorded.kills, inOrder, { mutants: new Set(mutants.map(({ id }) => id)), checks: new Set(checks.keys()) }));
   } else if (recorded !== null) {
     findings.push(...judgeRecord(recorded.kills, inOrder, new Set(chosen.map(({ id }) => id)), new Set(mutants.map(({ id }) => id))));
     if (only === undefined) findings.push(...judgeBases(recorded.bases, bases));
   }
-  if (only === undefined) {
+  if (only === undefined && !isPartial) {
     // Where no more ran than is claimed, the record says what else kills.
     const killing = new Set((claimed && recorded !== null ? recorded.kills : kills).map(({ check }) => check));
     for (const { id } of [...suite.scenarioChecks, ...suite.invariantChecks]) if (!killing.has(id)) find(id, 'catches no mutant');

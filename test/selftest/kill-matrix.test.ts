@@ -38,6 +38,12 @@ const matrixOf = (mutants: readonly ListedMutant[], told: Readonly<Record<string
 });
 const says = ({ findings }: { findings: readonly { subject: string; says: string }[] }): string[] => findings.map(({ subject, says: what }) => `${subject}: ${what}`);
 
+test('a short recording does not blame a mutant that it has not played', async (t) => {
+  const mutants = [mutant('lives'), mutant('unplayed', { claims: [] })];
+  const { findings } = await matrixOf(mutants, {}, { claimed: true });
+  t.deepEqual([...new Set(findings.map(({ subject }) => subject))], ['lives']);
+});
+
 test('a mutant that dies as claimed is no finding, and groups without a kill are named', async (t) => {
   const matrix = await matrixOf([mutant('m')], { m: dies });
   t.deepEqual(matrix.findings, []);

@@ -112,7 +112,7 @@ const OF_LEADERS: readonly Allowance[] = [
   // A leader chooses its time limits (repair/bounded-wait, repair/bounded-hold).
   stopsAt('6E-2/liveness', ({ isShortTick, path }) => isShortTick && ['tickets', 'gate'].includes(path[0] ?? '')),
   stopsAt('6E-2/liveness', ({ mayHaveExpired, of }) => mayHaveExpired && of === 'answer'),
-  // Only one has raised its raft epoch, so their registrations will differ.
+  // The two have raised an epoch differently, so their registrations will differ.
   stopsAt('repair/fresh-epoch', (one) => fieldOf(one) === 'epoch'),
   // A leader may count its own rotation as its registration.
   stopsAt('repair/fresh-epoch', (one) => one.hasRotationRow && (fieldOf(one) === 'registration'
@@ -189,6 +189,10 @@ const OF_RPCS: readonly Allowance[] = [
   permits('6E-1/admin-messages', (one) => one.underProposal && omitsAddedField(one)),
   // A leader may serve one RPC at a time.
   stopsAt('6E-1/admin-checks', (one) => one.behindCall && one.adminWaits && isQueueable(one)),
+  // An RPC that needs no entry may succeed where the reference waits for its turn, registers itself, or looks at the
+  // keys again. I11 and I27 judge the success.
+  stopsAt('6E-1/admin-checks', ({ succeeds, op, expected }) =>
+    succeeds && ['admin.poll', 'capability'].includes(op) && (expected === 'waits' || expected === 'ticket')),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),
@@ -226,6 +230,9 @@ const OF_RPCS: readonly Allowance[] = [
   // A leader may read the rows of a joining node before or after it asks for that node's report.
   stopsAt('repair/bound-evidence', ({ op, got, referenceRefusal }) =>
     op === 'members.add' && got === 'probes' && hasReason(referenceRefusal, 'node-id16-taken')),
+  // It may demand the report of a promotion from any member that is added again. I26 judges the refusal.
+  permits('repair/bound-evidence', ({ repeatsJoin, op, refusal }) =>
+    repeatsJoin && op === 'capability' && hasReason(refusal, 'member-not-capable')),
   // A leader may accept a member that has applied the last key change.
   stopsAt('repair/bound-evidence', (one) => one.sidecarAhead && ['is', 'code'].includes(fieldOf(one))),
   // Before the bootstrap, a leader may delay a join until its no-op or a key entry is applied, or refuse it.
@@ -234,6 +241,10 @@ const OF_RPCS: readonly Allowance[] = [
       && got === 'waits'),
   stopsAt('repair/bound-evidence', ({ op, expected, refusal }) =>
     op === 'members.add' && expected === 'waits' && hasReason(refusal, 'configuration-changed')),
+  // Only a key entry in the log stops a join. The reference also counts one that it has accepted.
+  stopsAt('repair/bound-evidence', ({ op, succeeds, beforeKeyAppend, beforeNoOp, referenceRefusal }) =>
+    op === 'members.add' && succeeds && beforeKeyAppend && !beforeNoOp
+      && hasReason(referenceRefusal, 'configuration-changed')),
 ];
 
 export const ALLOWANCES: readonly Allowance[] =

@@ -25,9 +25,10 @@ export class NodeHistory {
   hasRotationRow = false;
   /** The last apply has raised its raft epoch above a row that its own rotation had written in this run. */
   hasRaisedOverRotationRow = false;
-  /** The number of terms that it has led since its start. */
-  termsLed = 0;
+  /** It has led a term since its start. */
+  hasLed = false;
 
+  #configuration: Extract<Step, { op: 'members' }> | undefined;
   #applied = 0n;
   #highestApplied = 0n;
   #leads = false;
@@ -39,6 +40,13 @@ export class NodeHistory {
 
   beginStep(step: Step): void {
     if ('file' in step && 'restore' in step.edit) this.hasOlderFile = true;
+    if ('op' in step && step.op === 'members') this.#configuration = step;
+  }
+
+  /** Would adding this node be neither a join nor a promotion? */
+  hasMember({ member, learner }: Extract<Step, { op: 'members.add' }>): boolean {
+    const { voters = [], learners = [] } = this.#configuration ?? {};
+    return [...voters, ...learner === true ? learners : []].some((one) => one === member);
   }
 
   take(moment: Moment): void {
@@ -46,8 +54,8 @@ export class NodeHistory {
     const state = states.at(-1);
     this.#followRotations(moment);
     this.#followApplies(moment);
-    if (op === 'open') this.termsLed = 0;
-    if (op === 'role' && 'ok' in outcome && state?.role?.is === 'leader') this.termsLed += 1;
+    if (op === 'open') this.hasLed = false;
+    if (op === 'role' && 'ok' in outcome && state?.role?.is === 'leader') this.hasLed = true;
     if (op === 'disk.fail') this.hadFailingDisk = true;
     // A write that fails for an entry has the reason `apply-refused` or `store-failure`.
     this.hasHaltedAtEpoch = this.#leads && state?.halted?.join() === 'write-failed';

@@ -1,10 +1,13 @@
 /** The situation of a node at a difference, which decides whether the spec permits it. Pure. */
 import type { StateMessage } from '../../protocol/operations.js';
+import { PURPOSES } from '../../suite/oracle/entries.js';
+import { fullNodeId } from '../../suite/oracle/keys.js';
+import { rowsIn } from '../../suite/oracle/rows.js';
 import { waitOf } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { isUser } from '../cluster/callers.js';
 import type { Moment } from '../cluster/played.js';
-import { keyHistory } from '../invariants/key-history.js';
+import { hasReusedKey } from '../invariants/key-history.js';
 import { changeOf } from '../invariants/places.js';
 import { nextOf, refusalOfCall } from '../scenarios/administering.js';
 import { earlyRefusals } from './early-refusals.js';
@@ -34,6 +37,8 @@ export interface Situation {
   readonly pending: boolean;
   /** The node has accepted an earlier key entry, and has not applied it. */
   readonly behindKeyEntry: boolean;
+  /** No such entry is in its log yet. */
+  readonly beforeKeyAppend: boolean;
   /** The node has not answered an earlier call. */
   readonly behindCall: boolean;
   /** Under `repaired`, the node's gate is closed for users. */
@@ -52,6 +57,8 @@ export interface Situation {
   /** The request is a repeated bootstrap, which replicas would accept or reject. */
   readonly bootstrap: 'acceptable' | 'rejected' | undefined;
   readonly promotesItself: boolean;
+  /** The request adds a node that was a member already, and does not promote it. */
+  readonly repeatsJoin: boolean;
   /** The node gets a snapshot at its applied index. */
   readonly repeatsSnapshot: boolean;
   /** The node takes keys from a response that lacks their purposes. */
@@ -77,6 +84,8 @@ export interface Situation {
 
   // The store's answer.
   readonly refusal: readonly string[];
+  /** The store answers the RPC with `OK`. */
+  readonly succeeds: boolean;
   /** The store refuses a key entry before the append, and the reference never appends that entry either. */
   readonly refusesEarly: boolean;
   /** The store lets an admin's proposal or call wait. */
@@ -106,6 +115,7 @@ export class Situations {
   /** By the name of a ticket or call, the step that has begun it. */
   readonly #requests = new Map<string, Step>();
   readonly #cancelled = new Set<string>();
+  readonly #repeatedJoins = new Set<string>();
   readonly #outlived = new Set<string>();
   readonly #ticked = new Set<string>();
   readonly #drained = new Set<string>();
@@ -127,6 +137,7 @@ export class Situations {
     const name = requestNameOf(step);
     if (name === undefined || !('op' in step)) return;
     if (!this.#requests.has(name)) this.#requests.set(name, step);
+    if (step.op === 'members.add' && this.#nodeOf(step.on).hasMember(step)) this.#repeatedJoins.add(name);
     if (step.op === 'cancel' || step.op.endsWith('.expire')) this.#cancelled.add(name);
   }
 
@@ -174,8 +185,12 @@ export class Situations {
     }
     const [dueEpoch, epoch] = [reference, store].map(({ moment }) => moment.states.at(-1)?.epochs?.raft);
     if (dueEpoch !== undefined && epoch !== undefined && epoch !== dueEpoch) {
-      const raisesAgain = node.termsLed > 1 && epoch === dueEpoch + 1;
-      if (raisesAgain || node.hasRaisedOverRotationRow) yield choice('epoch', dueEpoch, epoch);
+      const hasRaisedFurther = node.hasLed && epoch > dueEpoch;
+      if (hasRaisedFurther || node.hasRaisedOverRotationRow) yield choice('epoch', dueEpoch, epoch);
+    }
+    const [dueRow, row] = [reference, store].map(({ moment }) => ownEpochIn(moment));
+    if (dueRow !== undefined && row !== undefined && row !== dueRow && isChosenEpoch(store, row, dueRow)) {
+      yield choice('epoch', dueRow, row);
     }
     if (op === 'open' && node.hasOlderFile && lacksWatermark(reference.lastState, store.lastState)) {
       yield choice('watermark', true, false);
@@ -203,7 +218,8 @@ export class Situations {
     const unapplied = (log ?? []).slice(Number(lastState?.applied ?? 0));
     const noOp = log?.find(({ term }) => term === log.at(-1)?.term);
     const hasAcceptedKeyEntry = reference.accepted.some((name) => name !== own && this.#isOfAdmin(name));
-    const behindKeyEntry = hasAcceptedKeyEntry || unapplied.some(({ encryptionEntry }) => encryptionEntry);
+    const hasUnappliedKeyEntry = unapplied.some(({ encryptionEntry }) => encryptionEntry);
+    const behindKeyEntry = hasAcceptedKeyEntry || hasUnappliedKeyEntry;
     const behindCall = [...node.openCalls].some((call) => call !== own);
     const isGateClosed = lastState?.gate?.users === 'closed';
     const hasOpenTicket = reference.state === null
@@ -216,11 +232,11 @@ export class Situations {
       haltedAtEpoch: node.hasHaltedAtEpoch, hasOlderFile: node.hasOlderFile, hadFailingDisk: node.hadFailingDisk,
       beforeNoOp: lastState?.role?.is === 'leader' && noOp !== undefined && unapplied.includes(noOp),
       pending: isGateClosed || behindKeyEntry || behindCall || continuesCall || hasOpenTicket,
-      behindKeyEntry, behindCall,
+      behindKeyEntry, behindCall, beforeKeyAppend: hasAcceptedKeyEntry && !hasUnappliedKeyEntry,
       inRepairedBarrier: this.#expected.hello.profile === 'repaired' && isGateClosed,
       hasRotationRow: node.hasRotationRow,
       sidecarAhead: node.isSidecarAhead && refusalIn(reference).join() === 'member-not-capable',
-      hasReusedKey: [...keyHistory(log ?? []).brought.values()].some((purposes) => purposes.length > 1),
+      hasReusedKey: hasReusedKey(log ?? []),
     };
   }
 
@@ -235,7 +251,7 @@ export class Situations {
     return {
       rpc, mayHaveExpired: this.#ticked.has(name),
       bootstrap: isBootstrap ? repeatedBootstrap(reference.lastState) : undefined,
-      promotesItself: 'member' in step && step.member === step.on,
+      promotesItself: 'member' in step && step.member === step.on, repeatsJoin: this.#repeatedJoins.has(name),
       repeatsSnapshot: 'snapshot' in step && this.#snapshotIndexes.get(step.snapshot) === reference.lastState?.applied,
       guessesPurposes: reference.moment.op === 'sidecar.resync' && !reportsPurposes(this.#actual),
       isShortTick: isShortTick(step),
@@ -262,7 +278,7 @@ export class Situations {
     });
     return {
       epoch: store.lastState?.epochs?.raft ?? reference.lastState?.epochs?.raft ?? 0,
-      refusal, repaired,
+      refusal, repaired, succeeds: okIn(store)['code'] === 'OK',
       refusesEarly: isOfAdmin && isRefused && earlyRefusals(this.#expected, name).some((one) => refusal.includes(one)),
       adminWaits: isOfAdmin && (waitOf(outcome) !== undefined || okIn(store)['is'] === 'waits'),
       delayed: delay !== undefined,
@@ -287,6 +303,20 @@ export class Situations {
 export function cutoverKeyOf({ made }: Moment): number | undefined {
   const change = made && changeOf(made);
   return change?.does === 'cutover' ? change.key : undefined;
+}
+
+/** The epoch with which the entry that the node has just appended registers that node. */
+function ownEpochIn({ node, made }: Moment): number | undefined {
+  const rows = made?.encryptionEntry === true ? rowsIn(made.plain ?? '') : [];
+  return rows.find((row) => row.node === fullNodeId(node))?.epoch;
+}
+
+/** A leader may raise its storage epoch at any time. Its raft epoch shows only here if its state has no epochs. */
+function isChosenEpoch({ moment: { made }, lastState }: Observation, epoch: number, dueEpoch: number): boolean {
+  const change = made && changeOf(made);
+  const isOfStorage = change !== null && 'purpose' in change && change.purpose === PURPOSES.storage;
+  if (lastState?.epochs === undefined) return isOfStorage || epoch > dueEpoch;
+  return isOfStorage && epoch === lastState.epochs.storage;
 }
 
 /** A store's time limits are below 10 s (repair/bounded-wait). */

@@ -29,3 +29,7 @@ export function keyHistory(log: readonly Standing[]): KeyHistory {
   }
   return { brought, active };
 }
+
+/** Has the log used one key for both purposes? */
+export const hasReusedKey = (log: readonly Standing[]): boolean =>
+  [...keyHistory(log).brought.values()].some((purposes) => purposes.length > 1);

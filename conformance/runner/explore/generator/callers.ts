@@ -152,7 +152,8 @@ export class Callers {
     for (let left = 16; left > 0 && this.#lives(caller); left -= 1) {
       if (isStale) caller.next = nextOf((yield poll) ?? {});
       const { next } = caller;
-      if (next === undefined || hasEnded(next)) return true;
+      // A fault may have restarted the node after the poll.
+      if (next === undefined || hasEnded(next) || !this.#lives(caller)) return true;
       if (swarm.sometimes('slow rpc', 15)) return false;
 
       isStale = next.is !== 'probes';

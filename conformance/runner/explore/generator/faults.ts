@@ -3,6 +3,7 @@ import { AUDIT_NODES } from '../../../suite/scenarios/audit-steps.js';
 import type { Outcome } from '../../../suite/scenarios/match.js';
 import type { NodeName, ScenarioCheckSpec, Step } from '../../../suite/scenarios/schema.js';
 import { opOf } from '../../cluster/played.js';
+import { hasReusedKey } from '../../invariants/key-history.js';
 import { changeOf } from '../../invariants/places.js';
 import type { Raft } from './raft.js';
 import { isOk, may, type Simulation, type Steps } from './simulation.js';
@@ -179,6 +180,8 @@ export class Faults {
   /** I24 has judged the state after the start. This also compares the node with a fresh one of the same store. */
   *#audit(on: NodeName): Steps {
     if (!this.#sim.isRepaired || this.#damaged.size > 0 || this.#raft.nodes.includes(AUDIT_NODES.twin)) return;
+    // A sidecar that is ahead of the state may already have the key's next purpose.
+    if (hasReusedKey(this.#sim.log(on))) return;
     const check: ScenarioCheckSpec = {
       check: this.#sim.name('audit'), clause: 'base/same-log-same-state',
       says: 'The restarted node equals a fresh one that has applied its log.', expect: { ok: { differences: [] } },
