@@ -4,6 +4,7 @@ import { Player } from '../../conformance/runner/explore/player.js';
 import { judgeHistory } from '../../conformance/runner/explore/verdict.js';
 import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import type { AdminRpc } from '../../conformance/protocol/admin-operations.js';
 import type { Step } from '../../conformance/suite/scenarios/schema.js';
 import {
   bootstrap, elect, entries, may, on, propose, restart, rotation, start, stepDown, sync,
@@ -21,6 +22,8 @@ const CHOICES: readonly Edit[] = [
   ['repair_append_rule.go', 'case payload[0] == opBootstrap &&', 'case false && payload[0] == opBootstrap &&'],
   // The same clause: it may accept a key entry while an earlier one waits for its append.
   ['6e1_admin.go', 'if p.index == 0 &&', 'if false &&'],
+  // repair/fresh-epoch, step 2: any higher epoch will do.
+  ['repair_fresh_epoch.go', '{forRaft: used}', '{forRaft: used + 5}'],
 ];
 
 const lead: Step[] = [...start, elect('first'), ...sync(), { on, op: 'members', voters: [on] }];
@@ -28,6 +31,15 @@ const register: Step = {
   on, op: 'admin', rpc: 'RegisterEncryptionWriter', call: 'register',
   request: { dek_id: { $key: 'raft-1' }, writers: [{ full_node_id: '5' }] },
 };
+
+const rpc = (call: string, name: AdminRpc, request: object): Step[] => [
+  { on, op: 'admin', rpc: name, call, request: { ...request } },
+  { on, op: 'admit', ticket: call, entry: `of-${call}`, if: call, may }, ...sync(),
+];
+const proposer = { proposer_node_id: { $node: on } };
+const ownRow = { dek_id: { $key: 'storage-1' }, writers: [{ full_node_id: { $node: on }, local_epoch: 3 }] };
+const storageRotation =
+  { ...proposer, purpose: 1, new_dek_id: { $key: 'storage-2' }, wrapped_new_dek: { $wrapped: 'storage-2' } };
 
 const HISTORIES: Readonly<Record<string, Step[]>> = {
   'its own rotation, and then a re-election': [
@@ -43,6 +55,19 @@ const HISTORIES: Readonly<Record<string, Step[]>> = {
   ],
   'a join before the no-op': [{ on, op: 'open' }, elect('first'), { on, op: 'members.add', member: on, call: 'join' }],
   'a leader that promotes itself': [...lead, { on, op: 'members.add', member: on, call: 'join' }],
+  'a registration with a raised raft epoch': [...lead, ...propose('registration')],
+  'a rotation after an operator has raised its storage row': [
+    ...lead, ...rpc('row', 'RegisterEncryptionWriter', ownRow), ...rpc('rotate', 'RotateDEK', storageRotation),
+  ],
+  'a join behind a bootstrap that is not appended yet': [
+    { on, op: 'open' }, elect('first'), ...sync(), { on, op: 'members', voters: [on] },
+    { on, op: 'propose', source: 'bootstrap', ticket: 'first', payload: bootstrap },
+    { on, op: 'members.add', member: 'n2', call: 'join' },
+  ],
+  'a lagging voter that is added again': [
+    ...lead, { on: 'n2', op: 'open' }, { on, op: 'members', voters: [on, 'n2'] },
+    { on, op: 'members.add', member: 'n2', call: 'join' }, { on, op: 'capability', call: 'join', of: 'n2' },
+  ],
   'a sidecar from before a compaction': [
     ...start, ...restart({ keep: 'old' }), { on, op: 'append', entries: ['two'] }, ...sync(), { on, op: 'compact' },
     ...restart({ restore: 'old' }), { on, op: 'commit', to: '3', may },
