@@ -149,6 +149,8 @@ const BEYOND_ALLOWANCES: readonly Bug[] = [
       next.is === 'answer' && next.reasons?.includes('apply-refused') ? SUCCESS : next)],
   ['lets a node join after the first of its two rows', 'repaired', 41, /^breaks I27/,
     edited(['base/pre-registration.js', 'yield* missingRow(rows, raftKey, member);', ''])],
+  ['lets a node join before its no-op or its bootstrap is applied', 'repaired', 35, /^breaks I27/,
+    { wrap: replying((next, kind) => kind === 'join' && next.is === 'waits' ? SUCCESS : next) }],
   ['reports success for an RPC whose term has ended', 'repaired', 4, /^breaks/, {
     wrap: replying((next, kind) => kind === 'RotateDEK' && next.is === 'answer' && next.outcome === 'unknown'
       ? { ...SUCCESS, response: { applied_index: '1' } } : next),
@@ -174,6 +176,16 @@ const BEYOND_ALLOWANCES: readonly Bug[] = [
       throw new Refusal('not-bootstrapped', { clause: '6E-1/admin-checks', field: 'keys', expected: '', got: '' });
     }
     const awaitTurn =`])],
+  ['refuses an RPC that has waited, as if a rotation had overtaken it', 'repaired', 7, /^admin.poll answer is/,
+    replyingAt('admin.poll', 'RotateDEK', (next) => next.is === 'ticket' ? refusal('writer-not-registered') : next)],
+  ['refuses a join for an epoch that is in range', 'repaired', 41, /^breaks I26/, {
+    wrap: replying((next, kind) =>
+      kind === 'join' && next.is === 'ticket' ? refusal('local-epoch-out-of-range') : next),
+  }],
+  ['refuses a cutover although no member lags', 'repaired', 2, /^breaks I26/, {
+    wrap: replying((next, kind) =>
+      kind === 'EnableStorageEnvelope' && next.is === 'ticket' ? refusal('member-not-capable') : next),
+  }],
   ['blames a drop for every refusal at the append', 'repaired', 5, /^breaks I26/, { wrap: blamesDrops }],
   ['answers UNKNOWN to a request that it has refused', 'proposal', 2, /answer code/, {
     wrap: replying((next) =>

@@ -196,11 +196,13 @@ const OF_RPCS: readonly Allowance[] = [
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),
+  stopsAt('6E-1/sidecar-reports', ({ rpc, op, refusal }) =>
+    rpc === 'ResyncSidecar' && op === 'admin.poll' && hasReason(refusal, 'not-bootstrapped')),
   // It may have been answered before its caller cancelled.
   permits('6E-1/sidecar-reports', ({ rpc, op, of }) =>
     rpc === 'ResyncSidecar' && op === 'admin.expire' && of === 'answer'),
   // If a rotation overtakes the leader's registration for an RPC, it may register again, or refuse the RPC.
-  stopsAt('6E-2/writer-registered', (one) => fieldOf(one) === 'is' && one.op === 'admin.poll'
+  stopsAt('6E-2/writer-registered', (one) => one.wasOvertaken && fieldOf(one) === 'is' && one.op === 'admin.poll'
     && [one.referenceRefusal, one.refusal].some((reasons) => hasReason(reasons, 'writer-not-registered'))),
   // An RPC may wrap its entry as soon as that registration is applied, between two entries of one apply. I21 judges it.
   stopsAt('6E-2/writer-registered', (one) => one.underProposal && one.rpc !== undefined && fieldOf(one) === 'key'),
@@ -216,8 +218,8 @@ const OF_RPCS: readonly Allowance[] = [
   permits('6E-1/capability-check', (one) =>
     one.rpc === 'GetCapability' && fieldOf(one) === 'response.local_epoch' && Number(one.got ?? 0) === one.epoch),
   // Its current epoch may be below a row that an operator has registered for it. I26 judges the refusal.
-  stopsAt('6E-1/capability-check', ({ op, expected, refusal }) =>
-    op === 'capability' && expected !== 'answer' && hasReason(refusal, 'local-epoch-out-of-range')),
+  stopsAt('6E-1/capability-check', ({ op, referenceRefusal = [], refusal }) =>
+    op === 'capability' && referenceRefusal.length === 0 && hasReason(refusal, 'local-epoch-out-of-range')),
   permits('6E-1/capability-check', (one) => one.rpc === 'GetCapability' && omitsAddedField(one)),
   permits('6E-1/capability-check', ({ halted, path, got }) =>
     halted && path.at(-1) === 'encryption_capable' && got !== true),
@@ -230,9 +232,10 @@ const OF_RPCS: readonly Allowance[] = [
   // A leader may read the rows of a joining node before or after it asks for that node's report.
   stopsAt('repair/bound-evidence', ({ op, got, referenceRefusal }) =>
     op === 'members.add' && got === 'probes' && hasReason(referenceRefusal, 'node-id16-taken')),
-  // It may demand the report of a promotion from any member that is added again. I26 judges the refusal.
-  permits('repair/bound-evidence', ({ repeatsJoin, op, refusal }) =>
-    repeatsJoin && op === 'capability' && hasReason(refusal, 'member-not-capable')),
+  // A leader may refuse a member that lags: behind a key entry that has overtaken the RPC, or when it is added again.
+  // I26 judges the refusal.
+  stopsAt('repair/bound-evidence', ({ op, referenceRefusal = [], refusal }) =>
+    op === 'capability' && referenceRefusal.length === 0 && hasReason(refusal, 'member-not-capable')),
   // A leader may accept a member that has applied the last key change.
   stopsAt('repair/bound-evidence', (one) => one.sidecarAhead && ['is', 'code'].includes(fieldOf(one))),
   // Before the bootstrap, a leader may delay a join until its no-op or a key entry is applied, or refuse it.

@@ -1,6 +1,7 @@
 /** Follows a node of the reference through a history, for the facts on which an allowance depends. Pure. */
 import { fullNodeId } from '../../suite/oracle/keys.js';
 import type { Step } from '../../suite/scenarios/schema.js';
+import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Moment } from '../cluster/played.js';
 import { changeOf } from '../invariants/places.js';
 
@@ -25,10 +26,11 @@ export class NodeHistory {
   hasRotationRow = false;
   /** The last apply has raised its raft epoch above a row that its own rotation had written in this run. */
   hasRaisedOverRotationRow = false;
+  /** The key entries that the last operation has applied. */
+  newKeyEntries: readonly Standing[] = [];
   /** It has led a term since its start. */
   hasLed = false;
 
-  #configuration: Extract<Step, { op: 'members' }> | undefined;
   #applied = 0n;
   #highestApplied = 0n;
   #leads = false;
@@ -40,13 +42,6 @@ export class NodeHistory {
 
   beginStep(step: Step): void {
     if ('file' in step && 'restore' in step.edit) this.hasOlderFile = true;
-    if ('op' in step && step.op === 'members') this.#configuration = step;
-  }
-
-  /** Would adding this node be neither a join nor a promotion? */
-  hasMember({ member, learner }: Extract<Step, { op: 'members.add' }>): boolean {
-    const { voters = [], learners = [] } = this.#configuration ?? {};
-    return [...voters, ...learner === true ? learners : []].some((one) => one === member);
   }
 
   take(moment: Moment): void {
@@ -68,6 +63,8 @@ export class NodeHistory {
   #followApplies({ op, outcome, log, states }: Moment): void {
     const before = this.#applied;
     this.#applied = BigInt(states.at(-1)?.applied ?? before);
+    const applied = op === 'apply' ? log?.slice(Number(before), Number(this.#applied)) : undefined;
+    this.newKeyEntries = applied?.filter(({ encryptionEntry }) => encryptionEntry) ?? [];
     if (op === 'open' || op === 'apply') this.isStarting = op === 'open';
     if (op === 'apply' && 'ok' in outcome && this.#applied > this.#highestApplied) {
       this.hasOlderFile = false;

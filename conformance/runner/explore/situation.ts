@@ -57,8 +57,6 @@ export interface Situation {
   /** The request is a repeated bootstrap, which replicas would accept or reject. */
   readonly bootstrap: 'acceptable' | 'rejected' | undefined;
   readonly promotesItself: boolean;
-  /** The request adds a node that was a member already, and does not promote it. */
-  readonly repeatsJoin: boolean;
   /** The node gets a snapshot at its applied index. */
   readonly repeatsSnapshot: boolean;
   /** The node takes keys from a response that lacks their purposes. */
@@ -69,6 +67,8 @@ export interface Situation {
   readonly mayHaveExpired: boolean;
   /** The step's call was still open when the node applied the cutover. */
   readonly afterCutover: boolean;
+  /** Another's key entry was applied while the step's call was open. */
+  readonly wasOvertaken: boolean;
   /** The step's call has finished the drain. */
   readonly afterDrain: boolean;
   /** The node's role has changed since the step's call began. */
@@ -115,9 +115,11 @@ export class Situations {
   /** By the name of a ticket or call, the step that has begun it. */
   readonly #requests = new Map<string, Step>();
   readonly #cancelled = new Set<string>();
-  readonly #repeatedJoins = new Set<string>();
   readonly #outlived = new Set<string>();
   readonly #ticked = new Set<string>();
+  readonly #overtaken = new Set<string>();
+  /** The request for which the reference has appended each entry. */
+  readonly #proposers = new Map<string, string | undefined>();
   readonly #drained = new Set<string>();
   readonly #openAtCutover = new Set<string>();
   /** By call, the raft keys that have been active since it began. */
@@ -137,15 +139,15 @@ export class Situations {
     const name = requestNameOf(step);
     if (name === undefined || !('op' in step)) return;
     if (!this.#requests.has(name)) this.#requests.set(name, step);
-    if (step.op === 'members.add' && this.#nodeOf(step.on).hasMember(step)) this.#repeatedJoins.add(name);
     if (step.op === 'cancel' || step.op.endsWith('.expire')) this.#cancelled.add(name);
   }
 
   /** @returns a function for the situation, which most operations never need */
   observe(step: Step, reference: Observation, store: Observation | undefined): (field?: Field) => Partial<Situation> {
     const node = this.#nodeOf(step.on);
-    const { op } = reference.moment;
+    const { op, made } = reference.moment;
     const call = 'call' in step ? step.call : undefined;
+    if (made !== null) this.#proposers.set(made.entry, requestNameOf(step));
     node.take(reference.moment);
     if (op === 'role' || (op === 'snapshot.install' && 'ok' in reference.answer)) {
       for (const [name, { on }] of this.#requests) if (on === step.on) this.#outlived.add(name);
@@ -155,6 +157,7 @@ export class Situations {
     for (const open of node.openCalls) {
       this.#keysOfCalls.set(open, new Set(this.#keysOfCalls.get(open)).add(raftKeyOf(reference.lastState)));
       if (op === 'apply' && reference.state?.['cutover'] !== '0') this.#openAtCutover.add(open);
+      if (node.newKeyEntries.some(({ entry }) => this.#proposers.get(entry) !== open)) this.#overtaken.add(open);
     }
     if (call !== undefined && okIn(reference)['phase'] === 'drained') this.#drained.add(call);
     if (op === 'snapshot.take' && 'snapshot' in step) {
@@ -251,11 +254,12 @@ export class Situations {
     return {
       rpc, mayHaveExpired: this.#ticked.has(name),
       bootstrap: isBootstrap ? repeatedBootstrap(reference.lastState) : undefined,
-      promotesItself: 'member' in step && step.member === step.on, repeatsJoin: this.#repeatedJoins.has(name),
+      promotesItself: 'member' in step && step.member === step.on,
       repeatsSnapshot: 'snapshot' in step && this.#snapshotIndexes.get(step.snapshot) === reference.lastState?.applied,
       guessesPurposes: reference.moment.op === 'sidecar.resync' && !reportsPurposes(this.#actual),
       isShortTick: isShortTick(step),
       afterCutover: this.#openAtCutover.has(name), afterDrain: this.#drained.has(name),
+      wasOvertaken: this.#overtaken.has(name),
       outlivedTerm: this.#outlived.has(name), cancelled: this.#cancelled.has(name),
       drainAwaitsApply: waitsInDrain && reference.accepted.every((ticket) => this.#isOfAdmin(ticket)),
       isUnknown: ok['outcome'] === 'unknown',

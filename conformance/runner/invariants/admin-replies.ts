@@ -20,7 +20,13 @@ import { oneOf, type Breach, type Group, type Rule } from './rule.js';
 interface Postcondition { readonly says: string; readonly holds: (state: LogState) => boolean }
 
 export function watchAdminReplies(group: Group): Rule {
-  return function* ({ moment, node, request }) {
+  /** The requests that were open at a time when a node could join without keys (repair/bound-evidence, rule 6). */
+  const beforeKeys = new WeakSet<Request>();
+  return function* ({ moment, node, request, requests }) {
+    const isReady = node.noOp !== null && node.noOp.index <= node.applied;
+    if (group.profile === 'proposal' || (isReady && !group.states.at(node.log)?.active)) {
+      for (const one of requests) beforeKeys.add(one);
+    }
     const answer = adminAnswerIn(moment);
     if (answer === undefined || request === undefined) return;
     const since = group.states.between(node.log, request.arrival.applied, node.applied);
@@ -34,7 +40,8 @@ export function watchAdminReplies(group: Group): Rule {
     }
     if (answer.code !== 'OK') return;
 
-    const postcondition = postconditionOf(request, node, group);
+    const postcondition = request.step.op === 'members.add'
+      ? joinPostcondition(request, node, beforeKeys.has(request)) : postconditionOf(request, group);
     if (postcondition !== undefined && !since.some(postcondition.holds)) {
       const got =
         `it succeeds, but that was not so at any applied index from ${request.arrival.applied} to ${node.applied}`;
@@ -51,7 +58,7 @@ function isEntryOfRpc(entry: Standing, request: Request): boolean {
   return rpcOf(request) === 'RegisterEncryptionWriter' && rowsIn(entry.plain ?? '').some(({ node }) => node !== leader);
 }
 
-function postconditionOf(request: Request, node: NodeContext, { keys }: Group): Postcondition | undefined {
+function postconditionOf(request: Request, { keys }: Group): Postcondition | undefined {
   const fields = fieldsOf(request);
   switch (rpcOf(request)) {
     case 'RotateDEK': {
@@ -78,19 +85,22 @@ function postconditionOf(request: Request, node: NodeContext, { keys }: Group): 
     }
     case 'EnableStorageEnvelope':
       return { says: 'a storage cutover has taken effect', holds: ({ storageCutover }) => storageCutover > 0n };
-    default: return joinPostcondition(request, node);
+    default: return undefined;
   }
 }
 
 /** base/pre-registration */
-function joinPostcondition({ step, arrival }: Request, node: NodeContext): Postcondition | undefined {
+function joinPostcondition(
+  { step, arrival }: Request, node: NodeContext, mayLackKeys: boolean,
+): Postcondition | undefined {
   if (step.op !== 'members.add' || [...arrival.members, ...node.members, step.on].includes(step.member)) {
     return undefined;
   }
   const member = nodeIdOf(step.member);
-  const holds = (state: LogState): boolean =>
-    Object.values(state.active ?? {}).every(({ id }) => rowOf(state, id, member) !== undefined);
-  return { says: `${step.member} has a registry row under each active key`, holds };
+  const holds = (state: LogState): boolean => state.active === null
+    ? mayLackKeys : Object.values(state.active).every(({ id }) => rowOf(state, id, member) !== undefined);
+  const says = `${step.member} has a registry row under each active key, or the leader knows that its log has no keys`;
+  return { says, holds };
 }
 
 /** I11 judges the index in the reply to `EnableRaftEnvelope`. */

@@ -4,6 +4,7 @@ import { nodeIdOf } from '../../suite/scenarios/expand.js';
 import { besideOf, nodeOf } from '../../suite/scenarios/payloads.js';
 import { isUser } from '../cluster/callers.js';
 import type { LogState } from './log-state.js';
+import type { NodeContext } from './node-context.js';
 import { changeOf } from './places.js';
 import { fieldsOf, keyIdIn, wrappedKeyIn } from './request-fields.js';
 import { rpcOf, type Request } from './requests.js';
@@ -21,6 +22,9 @@ interface Cause { readonly says: string; readonly holds: (situation: Situation) 
 
 const never = (says: string): Cause => ({ says, holds: () => false });
 
+/** Stands for `local-epoch-out-of-range` in the answer to a capability report. */
+export const MEMBER_EPOCH = 'epoch of a member';
+
 export const CAUSES: ReadonlyMap<string, Cause> = new Map([
   ['not-leader', never('the node does not lead')],
   ['replica-halted', never('the replica has halted')],
@@ -37,6 +41,7 @@ export const CAUSES: ReadonlyMap<string, Cause> = new Map([
   ['configuration-changed', { says: 'the membership is changing', holds: mayChangeMembership }],
   ['member-unreachable', { says: 'a member has not answered', holds: hasDoubtfulReport }],
   ['member-not-capable', { says: 'a member lags or is not capable', holds: hasDoubtfulReport }],
+  [MEMBER_EPOCH, { says: "a member's epoch is out of range", holds: hasDoubtfulEpoch }],
   ['key-not-in-sidecar', { says: 'the log has not installed the key', holds: namesUnknownKey }],
   ['apply-refused', { says: 'the replicas would reject the entry', holds: mayBeRejected }],
 ]);
@@ -93,20 +98,29 @@ function mayChangeMembership(situation: Situation): boolean {
 
 /** A leader may demand that a member has applied all that it has applied itself. */
 function hasDoubtfulReport(situation: Situation): boolean {
-  const { moment, step, node, request, group } = situation;
+  const { node } = situation;
   if (hasUnappliedNoOp(situation) || hasPendingKeyEntry(situation) || (node.configuration?.groups ?? 1) !== 1) {
     return true;
   }
-  if ('call' in step && step.call !== ('call' in request.step && request.step.call)) return false;
-  if ('says' in step && step.says !== undefined) return true;
+  return hasDoubtfulEpoch(situation) || reportersOf(situation).some(([, member]) =>
+    (member?.applied ?? 0n) < node.applied || (member?.configuration?.groups ?? 1) !== 1);
+}
+
+/** The scenario may have edited the report. Otherwise the epoch of a member is out of range only below its row. */
+function hasDoubtfulEpoch(situation: Situation): boolean {
+  const { step } = situation;
+  const reporters = reportersOf(situation);
+  if (reporters.length > 0 && 'says' in step && step.says !== undefined) return true;
   const rows = [...appliedState(situation)?.registry.values() ?? []];
-  return [nodeOf(moment.node), ...request.reporters].some((name) => {
-    const member = group.nodes.get(besideOf(moment.node, name));
-    if (member?.isSound !== true || member.applied < node.applied) return true;
-    const epoch = member.state?.epochs?.raft ?? 0;
-    return (member.configuration?.groups ?? 1) !== 1
-      || rows.some((row) => row.node === nodeIdOf(name) && row.epoch > epoch);
-  });
+  return reporters.some(([name, member]) => member?.isSound !== true
+    || rows.some((row) => row.node === nodeIdOf(name) && row.epoch > (member.state?.epochs?.raft ?? 0)));
+}
+
+/** The leader, and the members whose reports the step delivers. None if the step belongs to another call. */
+function reportersOf({ moment, step, request, group }: Situation): (readonly [string, NodeContext | undefined])[] {
+  if ('call' in step && step.call !== ('call' in request.step && request.step.call)) return [];
+  const names = [nodeOf(moment.node), ...request.reporters];
+  return names.map((name) => [name, group.nodes.get(besideOf(moment.node, name))]);
 }
 
 function namesUnknownKey(situation: Situation): boolean {

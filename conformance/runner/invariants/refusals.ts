@@ -10,7 +10,7 @@ import { waitOf } from '../../suite/scenarios/match.js';
 import { isUser } from '../cluster/callers.js';
 import { outcomeText, reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
-import { CAUSES, type Situation } from './refusal-causes.js';
+import { CAUSES, MEMBER_EPOCH, type Situation } from './refusal-causes.js';
 import { adminAnswerIn, type Request } from './requests.js';
 import type { Breach, Group, Observation, Rule } from './rule.js';
 
@@ -67,16 +67,19 @@ function* refusal(situation: Situation, record: Progress): Iterable<Breach> {
   const { moment, request, group, node, others } = situation;
   const reasons = refusalIn(moment)?.map((reason) => group.reasons[reason] ?? reason);
   if (reasons === undefined) return;
+  // Elsewhere this reason is about a field of the request, which I26 does not judge.
+  const causes = reasons.map((reason) =>
+    moment.op === 'capability' && reason === 'local-epoch-out-of-range' ? MEMBER_EPOCH : reason);
   record.isJudged = true;
   const isRepeatedAppend = request.step.op === 'propose' && request.entries.length > 0;
   if (record.sawOverload || isRepeatedAppend) return;
   const isAlone = others.length === 0 && node.unapplied.length === 0;
   // A kit cannot see why a call waits, so the suite has guessed the reason.
   if (waitOf(moment.outcome) !== undefined && !isAlone) return;
-  if (reasons.some((reason) => record.causes.has(reason))) return;
+  if (causes.some((cause) => record.causes.has(cause))) return;
 
   const got = 'refused' in moment.outcome ? outcomeText(moment.outcome) : `refused (${reasons.join(' + ')})`;
-  const known = reasons.flatMap((reason) => CAUSES.get(reason)?.says ?? []);
+  const known = causes.flatMap((cause) => CAUSES.get(cause)?.says ?? []);
   if (reasons.length > 0 && known.length === reasons.length) {
     yield { expected: `this refusal only if ${known[0]}`, got };
   }

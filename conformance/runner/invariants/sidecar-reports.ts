@@ -26,8 +26,9 @@ export function watchSidecarReports(group: Group): Rule {
     if (rpc === 'ResyncSidecar' && group.profile === 'proposal') return;
     const index = BigInt(response.leader_latest_applied_index ?? oldest);
     if (rpc === 'ResyncSidecar' && (index < oldest || index > node.highestWritten)) {
-      const expected = `${subject('the applied index')} is from ${oldest} to ${node.highestWritten}`;
-      yield { expected, got: `it is ${index}` };
+      const expected = oldest > node.highestWritten ? `a reply to ${rpc} only once entry ${oldest} is applied`
+        : `${subject('the applied index')} to be from ${oldest} to ${node.highestWritten}`;
+      yield { expected, got: `a reply with the applied index ${index}` };
     }
     const ofStorage = possible.map(({ storageCutover }) => storageCutover);
     const { raft_envelope_cutover_index: cutover, storage_envelope_active: isStorageActive } = response;

@@ -1,5 +1,6 @@
 /** The callers of a history. Each advances by single steps, so any event can fall between two of them. */
 import type { AdminNextMessage } from '../../../protocol/admin-operations.js';
+import { REMEMBERED } from '../../../protocol/leader-operations.js';
 import type { Outcome } from '../../../suite/scenarios/match.js';
 import type { NodeName, Step } from '../../../suite/scenarios/schema.js';
 import { isUser } from '../../cluster/callers.js';
@@ -20,6 +21,8 @@ export interface Caller {
   readonly on: NodeName;
   readonly run: number;
   readonly term: number;
+  /** Its position among the callers of its node. */
+  readonly number: number;
   /** What an RPC has last said that it needs. */
   next?: AdminNextMessage | undefined;
 }
@@ -30,6 +33,7 @@ const MOST_CALLS = 4;
 export class Callers {
   readonly #sim: Simulation;
   readonly #waiting = new Set<Caller>();
+  readonly #counts = new Map<NodeName, number>();
   /** Every new caller pauses once its request has arrived. */
   #pausesAll = false;
 
@@ -48,7 +52,9 @@ export class Callers {
     if (this.#isCrowded(request) || (sim.avoidsFlaws && this.#meetsFlaw(on, request))) return null;
     const kind = request.op === 'propose' ? 'proposal' : request.op === 'cutover.begin' ? 'cutover' : 'rpc';
     const name = sim.name(kind === 'proposal' ? 't' : 'call');
-    const caller: Caller = { kind, name, on, run: sim.run(on), term: sim.term };
+    const number = (this.#counts.get(on) ?? 0) + 1;
+    this.#counts.set(on, number);
+    const caller: Caller = { kind, name, on, number, run: sim.run(on), term: sim.term };
     const step: Step = request.op === 'propose'
       ? { on, ...request, ticket: name, may } : { on, ...request, call: name, may };
     const outcome = yield step;
@@ -108,8 +114,10 @@ export class Callers {
     this.#waiting.delete(caller);
   }
 
-  #lives({ on, run }: Caller): boolean {
-    return this.#sim.run(on) === run && this.#sim.works(on);
+  /** An adapter may forget a ticket once `REMEMBERED` others have ended. Older ones count too, hence the margin. */
+  #lives({ on, run, number }: Caller): boolean {
+    const isRemembered = (this.#counts.get(on) ?? 0) - number < REMEMBERED * 0.8;
+    return isRemembered && this.#sim.run(on) === run && this.#sim.works(on);
   }
 
   #isCrowded(request: Request): boolean {
