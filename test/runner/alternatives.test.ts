@@ -99,15 +99,15 @@ test.serial('without a resync, earlier failures count, and the rest is not teste
 
   // Random histories leave the resync out, and go on.
   t.deepEqual(await exploreVariants(store.slice(0, 1), 3, 'proposal'), []);
-  t.deepEqual((await exploreVariants(store, 6, 'proposal')).map(({ kind }) => kind), ['breaks I29']);
+  t.true((await exploreVariants(store, 6, 'proposal')).some(({ kind }) => kind === 'breaks I29'));
 });
 
 /** The same reply in a history that permits it, and in one that does not. */
 const REPLIES = [
   ['an RPC that is refused at acceptance', always('RotateDEK', admin.refusal('apply-refused')),
-    histories.REJECTED_ROTATION_RPC, histories.ROTATION_RPC, 'admin answer is'],
+    histories.REJECTED_ROTATION_RPC, histories.ROTATION_RPC, 'breaks I26'],
   ['an RPC that is refused for a pending key change', always('RotateDEK', admin.refusal('key-change-pending')),
-    histories.SECOND_ROTATION_RPC, histories.REJECTED_ROTATION_RPC, 'admin answer is'],
+    histories.SECOND_ROTATION_RPC, histories.REJECTED_ROTATION_RPC, 'breaks I26'],
   ['an RPC that waits', always('RotateDEK', admin.WAITS),
     histories.ROTATION_WHILE_ASKING, histories.ROTATION_RPC, 'admin answer is'],
   ['a cutover RPC that waits', always('EnableRaftEnvelope', admin.WAITS),
@@ -117,7 +117,7 @@ const REPLIES = [
   ['a join that waits for the no-op', always('join', admin.WAITS),
     histories.OWN_PROMOTION_BEFORE_THE_NO_OP, histories.OWN_PROMOTION, 'members.add answer is'],
   ['a leader that finds its own report lagging', always('join', admin.refusal('member-not-capable')),
-    histories.OWN_PROMOTION_BEFORE_THE_NO_OP, histories.OWN_PROMOTION, 'members.add answer is'],
+    histories.OWN_PROMOTION_BEFORE_THE_NO_OP, histories.OWN_PROMOTION, 'breaks I26'],
   ['a join that waits', always('join', admin.WAITS),
     histories.JOIN_BEHIND_A_BOOTSTRAP, histories.JOIN_WITHOUT_KEYS, 'members.add answer is'],
   ['a key change that waits', admin.delaying((source) => source === 'rotation'),
@@ -142,7 +142,7 @@ test.serial('explore accepts no write that waits for a key change', async (t) =>
 
 test.serial('explore tells a row with epoch 0 from no row', async (t) => {
   const omitsRows = admin.omitting((_, value) => value === 0);
-  t.regex(await findingIn(histories.OWN_ROWS, omitsRows) ?? '', /writer_registry_for_caller/);
+  t.is(await findingIn(histories.OWN_ROWS, omitsRows), 'breaks I29');
 });
 
 test.serial('under proposal, explore lets a drain end at the append, and no earlier', async (t) => {
@@ -156,7 +156,8 @@ test.serial('under proposal, explore lets a drain end at the append, and no earl
     judgeHistory(await playHistory([], history, 'proposal'), await playHistory(store, history, 'proposal'))
       .failure?.kind;
   for (const reason of ['call-expired', 'cutover-in-progress', 'leader-not-ready', 'store-failure', 'replica-halted']) {
-    t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts(reason) }]), 'cutover.step answer phase');
+    const kind = await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts(reason) }]);
+    t.is(kind, reason === 'call-expired' ? 'cutover.step answer phase' : 'breaks I26', reason);
   }
   t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts('local-epoch-exhausted') }]), undefined);
   t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE), undefined);

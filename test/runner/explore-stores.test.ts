@@ -35,7 +35,8 @@ const [FROM = 101, TO = 130] = process.env['CUTCHECK_SEEDS']?.split('-').map(Num
 
 /** The alternatives that most histories meet. With `CUTCHECK_SEEDS`, all of them. */
 const FREQUENT = ['6E-1/follower-call refuse', '6E-1/admin-checks refused', '6E-2/barrier-2-drain applied',
-  'base/leader-role waits-for-its-no-op', 'base/start replays-at-start', '6E-2/liveness unanswered'];
+  'base/leader-role waits-for-its-no-op', 'base/start replays-at-start', '6E-2/liveness unanswered',
+  '6E-2/intake size-limit'];
 
 const reference = () => referenceAdapter(aead, designOf(), { virtual: true });
 const DESIGNS = {

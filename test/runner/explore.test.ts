@@ -80,7 +80,7 @@ test('what the spec leaves open stands beside its clause, and the comparison kno
   const open = Object.values(clauses).filter(({ level, free }) => level !== 'L0' && free.length > 0).map(({ id }) => id as string);
   // No history has their situation, or the comparison does not see the difference.
   const unseen = [
-    '6E-2/intake', '6E-3/sidecar-behind-log', 'base/sidecar-file-state', 'base/start',
+    '6E-3/sidecar-behind-log', 'base/sidecar-file-state', 'base/start',
     'repair/foreign-keys', 'repair/keys-first', 'repair/log-decides', 'repair/log-identity',
   ];
   t.deepEqual(open.filter((id) => !known.some((one) => one === id)).sort(), unseen);

@@ -95,6 +95,9 @@ const OF_LEADERS: readonly Allowance[] = [
   stopsAt('base/leader-role', ({ delayed, path }) => delayed && path.at(-1) !== 'reasons'),
   stopsAt('base/leader-role', ({ beforeNoOp, adminWaits, op }) =>
     beforeNoOp && adminWaits && ['admin', 'members.add', 'capability'].includes(op)),
+  // It may refuse a large or malformed write, before its other checks too. I26 judges the reason.
+  permits('6E-2/intake', ({ isOddWrite, op, path }) => isOddWrite && op === 'propose' && path.at(-1) === 'reasons'),
+  stopsAt('6E-2/intake', ({ isOddWrite, path, got }) => isOddWrite && path.length === 0 && is('refused', got)),
   // Only the reference under `proposal` keeps an accepted proposal when its term ends.
   stopsAt('6E-2/proposal-resolved-once', ({ op, path, expected, got }) =>
     ['role', 'snapshot.install'].includes(op) && path[0] === 'tickets' && expected === 'accepted' && got === 'lost'),
@@ -199,8 +202,7 @@ const OF_RPCS: readonly Allowance[] = [
   stopsAt('6E-1/sidecar-reports', ({ rpc, op, refusal }) =>
     rpc === 'ResyncSidecar' && op === 'admin.poll' && hasReason(refusal, 'not-bootstrapped')),
   // It may have been answered before its caller cancelled.
-  permits('6E-1/sidecar-reports', ({ rpc, op, of }) =>
-    rpc === 'ResyncSidecar' && op === 'admin.expire' && of === 'answer'),
+  permits('6E-1/sidecar-reports', ({ rpc, cancelled, of }) => rpc === 'ResyncSidecar' && cancelled && of === 'answer'),
   // If a rotation overtakes the leader's registration for an RPC, it may register again, or refuse the RPC.
   stopsAt('6E-2/writer-registered', (one) => one.wasOvertaken && fieldOf(one) === 'is' && one.op === 'admin.poll'
     && [one.referenceRefusal, one.refusal].some((reasons) => hasReason(reasons, 'writer-not-registered'))),

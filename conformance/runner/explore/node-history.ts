@@ -26,6 +26,7 @@ export class NodeHistory {
   hasRotationRow = false;
   /** The last apply has raised its raft epoch above a row that its own rotation had written in this run. */
   hasRaisedOverRotationRow = false;
+  log: readonly Standing[] = [];
   /** The key entries that the last operation has applied. */
   newKeyEntries: readonly Standing[] = [];
   /** It has led a term since its start. */
@@ -47,6 +48,7 @@ export class NodeHistory {
   take(moment: Moment): void {
     const { op, outcome, states } = moment;
     const state = states.at(-1);
+    this.log = moment.log ?? [];
     this.#followRotations(moment);
     this.#followApplies(moment);
     if (op === 'open') this.hasLed = false;

@@ -47,7 +47,7 @@ export interface Situation {
   readonly hasRotationRow: boolean;
   /** The node finds a member not capable, while its sidecar's applied index is above its last key change. */
   readonly sidecarAhead: boolean;
-  /** The node's log has used one key for both purposes. */
+  /** Some node's log has used one key for both purposes. */
   readonly hasReusedKey: boolean;
   /** The raft epoch of the store's current run. If the store does not report it, that of the reference. */
   readonly epoch: number;
@@ -57,6 +57,8 @@ export interface Situation {
   /** The request is a repeated bootstrap, which replicas would accept or reject. */
   readonly bootstrap: 'acceptable' | 'rejected' | undefined;
   readonly promotesItself: boolean;
+  /** The request is a write that is large, or not a request of the store at all. */
+  readonly isOddWrite: boolean;
   /** The node gets a snapshot at its applied index. */
   readonly repeatsSnapshot: boolean;
   /** The node takes keys from a response that lacks their purposes. */
@@ -239,7 +241,7 @@ export class Situations {
       inRepairedBarrier: this.#expected.hello.profile === 'repaired' && isGateClosed,
       hasRotationRow: node.hasRotationRow,
       sidecarAhead: node.isSidecarAhead && refusalIn(reference).join() === 'member-not-capable',
-      hasReusedKey: hasReusedKey(log ?? []),
+      hasReusedKey: [...this.#nodes.values()].some((one) => hasReusedKey(one.log)),
     };
   }
 
@@ -249,12 +251,14 @@ export class Situations {
     const ok = okIn(reference);
     const rpc = request !== undefined && 'rpc' in request ? request.rpc : undefined;
     const source = request !== undefined && 'source' in request ? request.source : undefined;
+    const payload = request !== undefined && 'payload' in request ? request.payload : undefined;
     const isBootstrap = rpc === 'BootstrapEncryption' || source === 'bootstrap';
     const waitsInDrain = ok['phase'] === 'gated' && ok['waits'] === true;
     return {
       rpc, mayHaveExpired: this.#ticked.has(name),
       bootstrap: isBootstrap ? repeatedBootstrap(reference.lastState) : undefined,
       promotesItself: 'member' in step && step.member === step.on,
+      isOddWrite: payload !== undefined && ('hex' in payload || 'repeat' in payload),
       repeatsSnapshot: 'snapshot' in step && this.#snapshotIndexes.get(step.snapshot) === reference.lastState?.applied,
       guessesPurposes: reference.moment.op === 'sidecar.resync' && !reportsPurposes(this.#actual),
       isShortTick: isShortTick(step),

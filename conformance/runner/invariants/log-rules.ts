@@ -6,6 +6,7 @@
  */
 import type { Profile } from '../../protocol/messages.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
+import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Played } from '../cluster/played.js';
 import { watchAdminReplies } from './admin-replies.js';
 import { watchCapabilityChecks } from './capability-checks.js';
@@ -42,7 +43,7 @@ export class LogRuleWatch implements Watcher {
   readonly #requests = new Requests();
   /** By the name of a snapshot or of an RPC, whether its node was damaged. Its receiver then is too. */
   readonly #fromDamaged = new Set<string>();
-  readonly #snapshots = new Map<string, bigint>();
+  readonly #snapshots = new Map<string, readonly Standing[]>();
   readonly #faultySteps: Set<number>;
 
   /** @param faultySteps gets each step whose node has a fault that the suite has injected */
@@ -83,14 +84,17 @@ export class LogRuleWatch implements Watcher {
     if (name === undefined) return;
     if (op !== 'snapshot.install' && op !== 'sidecar.resync') {
       if (node.isDamaged) this.#fromDamaged.add(name);
-      if (op === 'snapshot.take') this.#snapshots.set(name, node.applied);
+      if (op === 'snapshot.take') this.#snapshots.set(name, node.log.slice(0, Number(node.applied)));
       return;
     }
     node.isDamaged ||= this.#fromDamaged.has(name);
-    const index = this.#snapshots.get(name) ?? 0n;
-    if (!node.isSound) node.highestWritten = maxOf(node.highestWritten, index);
+    const entries = this.#snapshots.get(name) ?? [];
+    if (!node.isSound && entries.length > node.partialInstall.length) {
+      node.partialInstall = entries;
+      node.highestWritten = maxOf(node.highestWritten, BigInt(entries.length));
+    }
     // The published design loses the key entries that a snapshot skips (findings H13c and H13f).
-    const skipped = 'ok' in outcome ? node.log.slice(Number(from), Number(index)) : [];
+    const skipped = 'ok' in outcome ? node.log.slice(Number(from), entries.length) : [];
     node.isDamaged ||= this.#group.profile === 'proposal' && skipped.some(({ encryptionEntry }) => encryptionEntry);
   }
 }

@@ -19,6 +19,8 @@ export class NodeContext {
   highestApplied = 0n;
   /** The highest index whose effects it may have written: a failed apply or install leaves its files ahead. */
   highestWritten = 0n;
+  /** The entries of the newest snapshot that it may have installed in part. */
+  partialInstall: readonly Standing[] = [];
   /** The highest commit index that it was ever given. */
   highestCommit = 0n;
   /** It has restarted, and its lease ceiling may lag until it has replayed its log. */
@@ -47,6 +49,12 @@ export class NodeContext {
 
   get unapplied(): readonly Standing[] {
     return this.log.slice(Number(this.applied));
+  }
+
+  /** The entries whose effects it may have written, up to `highestWritten`. Its log may lack those of a snapshot. */
+  get written(): readonly Standing[] {
+    const last = this.partialInstall.length - 1;
+    return this.log[last]?.entry === this.partialInstall[last]?.entry ? this.log : this.partialInstall;
   }
 
   get members(): readonly string[] {

@@ -39,7 +39,7 @@ function legalRequest({ moment, step, node, before }: Observation, group: Group)
       // I16 judges a refusal for a missing key.
       const reasons = reasonsOf(moment.outcome).map((one) => group.reasons[one] ?? one);
       const hasCause = reasons.includes('snapshot-key-missing') || reasons.includes('local-epoch-exhausted');
-      const index = 'snapshot' in step ? group.snapshots.get(step.snapshot) ?? 0n : 0n;
+      const index = 'snapshot' in step ? BigInt(group.snapshots.get(step.snapshot)?.length ?? 0) : 0n;
       const isNewer = index > applied && index > node.highestWritten;
       return isNewer && !hasCause ? `installs a snapshot at ${index}, above its applied index` : undefined;
     }

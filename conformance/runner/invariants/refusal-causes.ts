@@ -52,7 +52,10 @@ function hasUnappliedNoOp({ node }: Situation): boolean {
   return node.noOp !== null && node.noOp.index > node.applied;
 }
 
-function mayBeCuttingOver({ node, requests, request, group }: Situation): boolean {
+function mayBeCuttingOver(situation: Situation): boolean {
+  const { node, requests, request, group } = situation;
+  // repair/gate names no reason for the refusal of a cutover behind a key entry.
+  if (isCutoverCall(request) && hasPendingKeyEntry(situation)) return true;
   if (node.unapplied.some(({ form }) => form === 'cutover')) return true;
   const calls = requests.filter((other) => other !== request && isCutoverCall(other));
   // The published design may leave the gate closed after a call that has failed (finding H12).

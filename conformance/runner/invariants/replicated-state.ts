@@ -20,7 +20,7 @@ export function watchReplicatedState(group: Group): Rule {
     if (state === undefined) return;
     yield* indexes(state, observation);
 
-    const possible = group.states.between(node.log, node.applied, node.highestWritten);
+    const possible = group.states.between(node.written, node.applied, node.highestWritten);
     const [applied] = possible ?? [];
     if (possible === null || applied === undefined) return;
     yield* cutovers(state, possible);

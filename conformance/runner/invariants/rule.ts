@@ -18,8 +18,8 @@ export interface Group {
   readonly keys: readonly ExpandedKey[];
   readonly states: LogStates;
   readonly nodes: ReadonlyMap<string, NodeContext>;
-  /** The index of each snapshot, by its name. */
-  readonly snapshots: ReadonlyMap<string, bigint>;
+  /** The entries that each snapshot covers, by its name. */
+  readonly snapshots: ReadonlyMap<string, readonly Standing[]>;
 }
 
 /** One operation on a sound node. */

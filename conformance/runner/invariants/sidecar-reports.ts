@@ -17,7 +17,7 @@ export function watchSidecarReports(group: Group): Rule {
 
     // The reply may show the state at any index from the oldest that the RPC permits.
     const oldest = rpc === 'ResyncSidecar' ? awaitedIndex(request, group) : request.arrival.applied;
-    const possible = group.states.between(node.log, oldest, node.highestWritten);
+    const possible = group.states.between(node.written, oldest, node.highestWritten);
     if (possible === null) return;
     const subject = (field: string): string => `${field} in the reply to ${rpc}`;
     yield* keys(response, possible, node, subject);

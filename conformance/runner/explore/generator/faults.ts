@@ -181,7 +181,7 @@ export class Faults {
   *#audit(on: NodeName): Steps {
     if (!this.#sim.isRepaired || this.#damaged.size > 0 || this.#raft.nodes.includes(AUDIT_NODES.twin)) return;
     // A sidecar that is ahead of the state may already have the key's next purpose.
-    if (hasReusedKey(this.#sim.log(on))) return;
+    if (this.#raft.nodes.some((node) => hasReusedKey(this.#sim.log(node)))) return;
     const check: ScenarioCheckSpec = {
       check: this.#sim.name('audit'), clause: 'base/same-log-same-state',
       says: 'The restarted node equals a fresh one that has applied its log.', expect: { ok: { differences: [] } },
