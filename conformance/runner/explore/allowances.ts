@@ -109,6 +109,9 @@ const OF_LEADERS: readonly Allowance[] = [
   // After a drop, a leader may answer at once, where the reference proposes again and is then refused.
   permits('6E-2/proposal-resolved-once', ({ op, path, got }) =>
     op === 'admit' && path.at(-1) === 'reasons' && hasReason(got, 'proposal-dropped')),
+  // It may also back off, where the reference proposes again at once and is refused.
+  stopsAt('6E-2/proposal-resolved-once', ({ op, path, expected, got }) =>
+    op === 'drop' && path[0] === 'tickets' && expected === 'refused' && got === 'accepted'),
   // A key change may outlive its caller. I20 judges every other change of an answer.
   permits('6E-2/liveness', ({ outlivesCaller, expected, got }) =>
     outlivesCaller && expected === 'unknown' && got === 'done'),
@@ -194,8 +197,8 @@ const OF_RPCS: readonly Allowance[] = [
   stopsAt('6E-1/admin-checks', (one) => one.behindCall && one.adminWaits && isQueueable(one)),
   // An RPC that needs no entry may succeed where the reference waits for its turn, registers itself, or looks at the
   // keys again. I11 and I27 judge the success.
-  stopsAt('6E-1/admin-checks', ({ succeeds, op, expected }) =>
-    succeeds && ['admin.poll', 'capability'].includes(op) && (expected === 'waits' || expected === 'ticket')),
+  stopsAt('6E-1/admin-checks', (one) => one.succeeds && ['admin.poll', 'capability'].includes(one.op)
+    && ['waits', 'ticket', 'cuts-over'].includes(String(one.expected))),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),

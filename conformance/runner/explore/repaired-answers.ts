@@ -29,6 +29,7 @@ export function isRepairedAnswer(difference: BarrierDifference): boolean {
   if (field === 'wrap') return got === true && hasCutOver;
   // repair/gate: once the entry is in the log, a cancellation does not open the gate. The call's remaining steps do.
   if (field === 'gate.users' && got === 'closed' && op.endsWith('.expire') && hasCutOver) return true;
+  if (field === 'gate.users' && got === 'closed' && hasCutOver && state?.wrap === false) return true;
   // repair/gate: an unapplied cutover entry keeps the gate closed, whatever has become of its call.
   if (field === 'gate.users' && got === 'closed') return cutoverEntry === 'pending';
   // repair/gate: applying that entry opens the gate, which is safe only if the switch already agrees with the log.
