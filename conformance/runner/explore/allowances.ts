@@ -214,6 +214,9 @@ const OF_RPCS: readonly Allowance[] = [
   // An RPC may end with its term, or at its own next step. I12 and I27 judge what it answers.
   permits('base/leader-role', (one) => one.outlivedTerm && one.of === 'answer' && one.op !== 'admit'),
   stopsAt('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && differsInOutcome(one)),
+  // The reference ends a cancelled RPC only at its append, once that RPC has its turn.
+  stopsAt('6E-2/liveness', ({ op, expected, refusal }) =>
+    op === 'admin.expire' && expected === 'ticket' && hasReason(refusal, 'call-expired')),
   // A cancelled RPC may report the cancellation, or a refusal that was due anyway.
   permits('6E-1/admin-codes', ({ cancelled, underProposal, path: [field = ''], expected, got }) =>
     cancelled && ['code', 'reasons'].includes(field) && expected !== 'OK' && got !== 'OK'

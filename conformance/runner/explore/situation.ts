@@ -1,8 +1,5 @@
 /** The situation of a node at a difference, which decides whether the spec permits it. Pure. */
 import type { StateMessage } from '../../protocol/operations.js';
-import { PURPOSES } from '../../suite/oracle/entries.js';
-import { fullNodeId } from '../../suite/oracle/keys.js';
-import { rowsIn } from '../../suite/oracle/rows.js';
 import { waitOf } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { isUser } from '../cluster/callers.js';
@@ -11,6 +8,7 @@ import { hasReusedKey } from '../invariants/key-history.js';
 import { changeOf } from '../invariants/places.js';
 import { nextOf, refusalOfCall } from '../scenarios/administering.js';
 import { earlyRefusals } from './early-refusals.js';
+import { chosenEpochs } from './epoch-choices.js';
 import { KEYS } from './history.js';
 import { NodeHistory } from './node-history.js';
 import type { Value } from './normalize.js';
@@ -188,15 +186,8 @@ export class Situations {
     if (op === 'snapshot.take' && this.differsInReplay(reference, store)) {
       yield choice('replay', reference.state?.['applied'], store.state?.['applied']);
     }
-    const [dueEpoch, epoch] = [reference, store].map(({ moment }) => moment.states.at(-1)?.epochs?.raft);
-    if (dueEpoch !== undefined && epoch !== undefined && epoch !== dueEpoch) {
-      const hasRaisedFurther = node.hasLed && epoch > dueEpoch;
-      if (hasRaisedFurther || node.hasRaisedOverRotationRow) yield choice('epoch', dueEpoch, epoch);
-    }
-    const [dueRow, row] = [reference, store].map(({ moment }) => ownEpochIn(moment));
-    if (dueRow !== undefined && row !== undefined && row !== dueRow && isChosenEpoch(store, row, dueRow)) {
-      yield choice('epoch', dueRow, row);
-    }
+    const epochs = chosenEpochs(node, reference, store);
+    if (epochs !== undefined) yield choice('epoch', ...epochs);
     if (op === 'open' && node.hasOlderFile && lacksWatermark(reference.lastState, store.lastState)) {
       yield choice('watermark', true, false);
     }
@@ -311,20 +302,6 @@ export class Situations {
 export function cutoverKeyOf({ made }: Moment): number | undefined {
   const change = made && changeOf(made);
   return change?.does === 'cutover' ? change.key : undefined;
-}
-
-/** The epoch with which the entry that the node has just appended registers that node. */
-function ownEpochIn({ node, made }: Moment): number | undefined {
-  const rows = made?.encryptionEntry === true ? rowsIn(made.plain ?? '') : [];
-  return rows.find((row) => row.node === fullNodeId(node))?.epoch;
-}
-
-/** A leader may raise its storage epoch at any time. Its raft epoch shows only here if its state has no epochs. */
-function isChosenEpoch({ moment: { made }, lastState }: Observation, epoch: number, dueEpoch: number): boolean {
-  const change = made && changeOf(made);
-  const isOfStorage = change !== null && 'purpose' in change && change.purpose === PURPOSES.storage;
-  if (lastState?.epochs === undefined) return isOfStorage || epoch > dueEpoch;
-  return isOfStorage && epoch === lastState.epochs.storage;
 }
 
 /** A store's time limits are below 10 s (repair/bounded-wait). */
