@@ -195,10 +195,10 @@ const OF_RPCS: readonly Allowance[] = [
   permits('6E-1/admin-messages', (one) => one.underProposal && omitsAddedField(one)),
   // A leader may serve one RPC at a time.
   stopsAt('6E-1/admin-checks', (one) => one.behindCall && one.adminWaits && isQueueable(one)),
-  // An RPC that needs no entry may succeed where the reference waits for its turn, registers itself, or looks at the
-  // keys again. I11 and I27 judge the success.
-  stopsAt('6E-1/admin-checks', (one) => one.succeeds && ['admin.poll', 'capability'].includes(one.op)
-    && ['waits', 'ticket', 'cuts-over'].includes(String(one.expected))),
+  // The reference advances an RPC only when it is polled. A store may have gone on as soon as it could, before another
+  // key entry was applied. I11 and I26 to I28 judge what it does.
+  stopsAt('6E-1/admin-checks', (one) => one.wasOvertaken && one.referenceRefusal?.length === 0 && differsInOutcome(one)
+    && !one.op.startsWith('cutover.')),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),
@@ -214,9 +214,9 @@ const OF_RPCS: readonly Allowance[] = [
   // An RPC may end with its term, or at its own next step. I12 and I27 judge what it answers.
   permits('base/leader-role', (one) => one.outlivedTerm && one.of === 'answer' && one.op !== 'admit'),
   stopsAt('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && differsInOutcome(one)),
-  // The reference ends a cancelled RPC only at its append, once that RPC has its turn.
-  stopsAt('6E-2/liveness', ({ op, expected, refusal }) =>
-    op === 'admin.expire' && expected === 'ticket' && hasReason(refusal, 'call-expired')),
+  // The reference notices a cancellation or a deadline later, if the RPC has got its turn meanwhile.
+  stopsAt('6E-2/liveness', (one) =>
+    (one.cancelled || one.sawTick) && differsInOutcome(one) && hasReason(one.refusal, 'call-expired')),
   // A cancelled RPC may report the cancellation, or a refusal that was due anyway.
   permits('6E-1/admin-codes', ({ cancelled, underProposal, path: [field = ''], expected, got }) =>
     cancelled && ['code', 'reasons'].includes(field) && expected !== 'OK' && got !== 'OK'
@@ -232,7 +232,8 @@ const OF_RPCS: readonly Allowance[] = [
   permits('6E-1/capability-check', ({ halted, path, got }) =>
     halted && path.at(-1) === 'encryption_capable' && got !== true),
   // A node writes its first, empty sidecar when it reports its capability, and a leader may ask itself at any time.
-  permits('6E-1/capability-check', (one) => fieldOf(one) === 'sidecar' && !one.isBootstrapped),
+  permits('6E-1/capability-check', (one) =>
+    !one.isBootstrapped && ['sidecar', 'sidecar.index', 'response.sidecar_present'].includes(fieldOf(one))),
   // A leader may look up its own report, where the reference asks itself. Until its no-op, that may lag.
   stopsAt('6E-1/capability-check', ({ promotesItself, beforeNoOp, expected, got, refusal = [] }) =>
     promotesItself && expected === 'probes' && got === 'answer'

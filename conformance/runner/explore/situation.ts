@@ -63,7 +63,9 @@ export interface Situation {
   readonly guessesPurposes: boolean;
   /** Less time passes than a store may choose for its limits. */
   readonly isShortTick: boolean;
-  /** Such a tick has passed since the step's request began, and no longer one. */
+  /** Time has passed since the step's request began. */
+  readonly sawTick: boolean;
+  /** The last such tick was short. */
   readonly mayHaveExpired: boolean;
   /** The step's call was still open when the node applied the cutover. */
   readonly afterCutover: boolean;
@@ -116,7 +118,8 @@ export class Situations {
   readonly #requests = new Map<string, Step>();
   readonly #cancelled = new Set<string>();
   readonly #outlived = new Set<string>();
-  readonly #ticked = new Set<string>();
+  /** By request, whether the last tick since its beginning was short. */
+  readonly #ticked = new Map<string, boolean>();
   readonly #overtaken = new Set<string>();
   /** The request for which the reference has appended each entry. */
   readonly #proposers = new Map<string, string | undefined>();
@@ -134,7 +137,7 @@ export class Situations {
   beginStep(step: Step): void {
     this.#nodeOf(step.on).beginStep(step);
     for (const [begun, { on }] of 'ms' in step ? this.#requests : []) {
-      if (on === step.on) this.#ticked[isShortTick(step) ? 'add' : 'delete'](begun);
+      if (on === step.on) this.#ticked.set(begun, isShortTick(step));
     }
     const name = requestNameOf(step);
     if (name === undefined || !('op' in step)) return;
@@ -246,7 +249,7 @@ export class Situations {
     const isBootstrap = rpc === 'BootstrapEncryption' || source === 'bootstrap';
     const waitsInDrain = ok['phase'] === 'gated' && ok['waits'] === true;
     return {
-      rpc, mayHaveExpired: this.#ticked.has(name),
+      rpc, sawTick: this.#ticked.has(name), mayHaveExpired: this.#ticked.get(name) === true,
       bootstrap: isBootstrap ? repeatedBootstrap(reference.lastState) : undefined,
       promotesItself: 'member' in step && step.member === step.on,
       isOddWrite: payload !== undefined && ('hex' in payload || 'repeat' in payload),
