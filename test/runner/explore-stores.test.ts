@@ -230,6 +230,12 @@ for (const [fault, profile, seed, kind, variant] of BEYOND_ALLOWANCES) {
   });
 }
 
+test.serial('under proposal, the repaired design explains a difference', async (t) => {
+  const options = { command: baseCommand('repaired'), start, profile: 'proposal', slow: 20 } as const;
+  const { counterexamples = [] } = await explore({ ...options, from: 4, histories: 1 }) ?? {};
+  t.deepEqual(counterexamples.map(({ composition, isExcused }) => [composition, isExcused]), [['repaired', true]]);
+});
+
 test.serial('another composition explains no broken invariant', async (t) => {
   const options = { command: baseCommand('upstream'), start, profile: 'repaired', slow: 20 } as const;
   const { counterexamples = [] } = await explore({ ...options, from: 1, histories: 1 }) ?? {};

@@ -42,7 +42,7 @@ export function actionOf(went: Went): string {
     case 'drop': return `Raft drops ${name(step.ticket)}`;
     case 'cutover.drop': return 'Raft drops the cutover entry';
     case 'race': return `Writes race with the cutover on ${on}`;
-    case 'preempt': return `Calls on ${on} are preempted at one point after another`;
+    case 'preempt': return `Calls run concurrently on ${on}`;
     case 'tick': return `${step.ms === 1000 ? '1 second passes' : `${step.ms / 1000} seconds pass`} on ${on}`;
     case 'snapshot.take': return `${on} takes a snapshot`;
     case 'snapshot.install': return `${on} installs ${snapshotWords(went)}`;

@@ -199,6 +199,7 @@ const OF_RPCS: readonly Allowance[] = [
   // key entry was applied. I11 and I26 to I28 judge what it does.
   stopsAt('6E-1/admin-checks', (one) => one.wasOvertaken && one.referenceRefusal?.length === 0 && differsInOutcome(one)
     && !one.op.startsWith('cutover.')),
+  permits('6E-1/admin-checks', (one) => one.wasOvertaken && fieldOf(one) === 'response.members'),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),
