@@ -17,9 +17,12 @@ export function watchGate({ states }: Group): Rule {
   };
 }
 
-function whilePending({ moment: { op, outcome, states, delay } }: Observation, index: bigint): Breach[] {
+function whilePending({ moment: { op, outcome, states, delay }, node }: Observation, index: bigint): Breach[] {
   const since = `while the cutover entry at ${index} is unapplied`;
-  if (states.at(-1)?.gate?.users === 'open') return [{ expected: `a closed gate ${since}`, got: 'the gate is open' }];
+  if (states.at(-1)?.gate?.users === 'open') {
+    const role = node.noOp === null ? '; a follower reports the gate that it would have as a leader' : '';
+    return [{ expected: `a closed gate ${since}${role}`, got: 'the gate is open' }];
+  }
   const ok = outcome['ok'] as { readonly waits?: string } | undefined;
   const passes = ['propose', 'transfer'].includes(op) && ok !== undefined && ok.waits === undefined;
   return passes && delay === undefined ? [{ expected: `a refusal of "${op}" ${since}`, got: 'it is accepted' }] : [];
