@@ -86,8 +86,12 @@ func (s *store) Apply(index uint64, give cutcheck.Give) error {
 	next.Applied = index
 	_, payload, proposed := splitProposal(entry.Data)
 	if entry.Type != "normal" || !proposed {
+		// At a no-op, resolve may raise the epoch. A later save of next would undo that.
+		if err := s.disk.save(next); err != nil {
+			return err
+		}
 		s.resolve(entry, nil)
-		return s.disk.save(next)
+		return nil
 	}
 	if next.Cutover != 0 && index > next.Cutover {
 		var err error
