@@ -127,7 +127,7 @@ export const report = z.object({
   vectors: z.object({ cases: n, passed: n, failed: n, not_judged: n, not_ours: n })
     .describe('`cases`: the cases of required checks that were sent and judged, the sum of `passed` and `failed`. The other two are not part of it.'),
   scenarios: z.object({ run: n, passed: n, synced: n })
-    .describe('`passed`: no check of theirs that is required failed. `synced`: the node was asked to sync; in the others nothing is about the disk.'),
+    .describe('`passed`: no required check failed in them, and no required invariant. `synced`: the node was asked to sync; in the others nothing is about the disk.'),
   cells: cellCounts.optional(),
   schedules: scheduleCounts.optional(),
   crashes: z.object({

@@ -36,7 +36,7 @@ const [FROM = 101, TO = 130] = process.env['CUTCHECK_SEEDS']?.split('-').map(Num
 /** The alternatives that most histories meet. With `CUTCHECK_SEEDS`, all of them. */
 const FREQUENT = ['6E-1/follower-call refuse', '6E-1/admin-checks refused', '6E-2/barrier-2-drain applied',
   'base/leader-role waits-for-its-no-op', 'base/start replays-at-start', '6E-2/liveness unanswered',
-  '6E-2/intake size-limit'];
+  '6E-2/intake size-limit', '6E-2/intake validates-writes'];
 
 const reference = () => referenceAdapter(aead, designOf(), { virtual: true });
 const DESIGNS = {
@@ -114,6 +114,21 @@ const edited = (...edits: readonly Edit[]): Variant => ({ edits });
 const resyncAwaits = (condition: string): Variant =>
   edited(['6E-1/admin-reads.js', 'node.ownTermApplied && node.applied >= commit', condition]);
 
+const refusesAfterWait = (reason: string, condition = 'true'): Variant =>
+  edited(['6E-1/key-entry-steps.js', 'export const itsTurn =', `export async function* itsTurn(node) {
+    if (node.keysSettled) return;
+    const waitedForKeyEntry = node.ownTermApplied;
+    yield* awaitTurn(node);
+    if (${condition}) throw new Refusal('${reason}', { clause: '6E-1/admin-checks', field: '', expected: '', got: '' });
+  }
+  const awaitTurn =`]);
+
+const lowersItsEpoch = edited(['repair/fresh-epoch.js', 'const taken = this.#epochsOfEarlierProcesses();', `
+  const taken = this.#epochsOfEarlierProcesses();
+  const own = this.#parts.rows.registry().filter((row) => row.fullNodeId === this.#parts.nodeId);
+  const next = Math.max(...own.map((row) => row.lastSeen)) + 1;
+  if (own.length > 0 && next < this.#epochs.raft) this.useEpoch('raft', next);`]);
+
 const blamesDrops: Design = (adapter) => differing(adapter, {
   'admit': async (args, node) => {
     try {
@@ -139,6 +154,7 @@ const BEYOND_ALLOWANCES: readonly Bug[] = [
     edited(['base/sidecar-file.js', 'file.write(next);', 'try { file.write(next); } catch {}'])],
   ['has no time limit at all', 'repaired', 19, /^tick state/,
     { wrap: (adapter) => differing(adapter, { tick: () => ({}) }) }],
+  ['lowers its raft epoch to just above its rows', 'repaired', 1, /^breaks I32/, lowersItsEpoch],
 
   // A success without its effect.
   ['reports a rotation while it still waits', 'repaired', 2, /^breaks I27/,
@@ -171,12 +187,9 @@ const BEYOND_ALLOWANCES: readonly Bug[] = [
     replyingAt('admin.expire', 'RotateDEK', (next) => next.is === 'answer' && next.outcome === 'unknown'
       ? { ...next, code: 'CANCELLED', outcome: 'not-appended' } : next)],
   ['refuses an RPC that has waited, as if it had no keys', 'repaired', 3, /^breaks I26/,
-    edited(['6E-1/key-entry-steps.js', 'export const itsTurn =', `export async function* itsTurn(node) {
-      if (node.keysSettled) return;
-      yield* awaitTurn(node);
-      throw new Refusal('not-bootstrapped', { clause: '6E-1/admin-checks', field: 'keys', expected: '', got: '' });
-    }
-    const awaitTurn =`])],
+    refusesAfterWait('not-bootstrapped')],
+  ['blames the request of an RPC that has waited for a key entry', 'repaired', 14, /^admin.poll answer is/,
+    refusesAfterWait('proposer-absent', 'waitedForKeyEntry')],
   ['refuses an RPC that has waited, as if a rotation had overtaken it', 'repaired', 7, /^admin.poll answer is/,
     replyingAt('admin.poll', 'RotateDEK', (next) => next.is === 'ticket' ? refusal('writer-not-registered') : next)],
   ['refuses a join for an epoch that is in range', 'repaired', 41, /^breaks I26/, {

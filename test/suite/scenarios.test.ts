@@ -302,6 +302,7 @@ test('published scenarios: what suspends an invariant does what the design could
     t.true(scenarios.length > 0, invariant);
     t.deepEqual(scenarios, suite.scenarios.filter(({ scenario }) => scenario.level >= level && !hasRace(scenario) && !scenario.suspends.includes(invariant)
       && (invariant !== 'I15' || randomTextsOf(scenario).length > 0)
+      && (invariant !== 'I30' || scenario.hole.length === 0)
       && scenario.steps.some((step) => ({ I16: /^snapshot.install$/, I17: /resync/, I18: /^(compact|snapshot.install)$/, I19: /^(snapshot.take|compare|relay)$/, I21: /^admit$/, I22: /^admit$/, I30: /^(cutover.begin|admin)$/, I31: /^admit$/ }[invariant as string] ?? /./).test('op' in step ? step.op : '-'))).map(({ scenario }) => scenario.id));
   }
 });

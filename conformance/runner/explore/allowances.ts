@@ -6,6 +6,7 @@
  * next: `probes` (capability reports), `ticket` (its append), `waits`, `cuts-over`, or nothing, at its `answer`.
  */
 import type { ClauseId } from '../../../spec/clauses.js';
+import { CAUSES } from '../invariants/refusal-causes.js';
 import { isAddedField } from '../scenarios/response-fields.js';
 import type { Difference } from './differences.js';
 import { isFields, type Value } from './normalize.js';
@@ -55,6 +56,16 @@ const differsInOutcome = (one: Difference): boolean => one.of === 'answer' && ['
 /** Only a request for an entry waits for its turn, and only until it is cancelled. */
 const isQueueable = ({ op, rpc = '' }: Difference): boolean => op !== 'admin.expire' && !/^(Get|Resync)/.test(rpc);
 
+/** The reasons that depend on the leader's state, and so on the moment at which it checks a request. */
+const REASONS_OF_STATE = [
+  ...CAUSES.keys(), 'local-epoch-exhausted', 'local-epoch-out-of-range', 'node-id16-taken', 'key-id-rebound',
+  'cutover-already-active', 'proposal-dropped', 'call-expired',
+];
+
+/** Does the store refuse for a reason that no other timing can explain? */
+const blamesRequest = ({ refusal = [] }: Difference): boolean =>
+  refusal.length > 0 && !hasReason(refusal, ...REASONS_OF_STATE);
+
 /** Does the store end a cutover call for a reason that the step after the drain cannot have? */
 function abortsDrain({ abortReasons, beforeNoOp, behindCall }: Difference): boolean {
   if (abortReasons === undefined) return false;
@@ -95,7 +106,7 @@ const OF_LEADERS: readonly Allowance[] = [
   stopsAt('base/leader-role', ({ delayed, path }) => delayed && path.at(-1) !== 'reasons'),
   stopsAt('base/leader-role', ({ beforeNoOp, adminWaits, op }) =>
     beforeNoOp && adminWaits && ['admin', 'members.add', 'capability'].includes(op)),
-  // It may refuse a large or malformed write, before its other checks too. I26 judges the reason.
+  // It may refuse a large or malformed write, before its other checks too.
   permits('6E-2/intake', ({ isOddWrite, op, path }) => isOddWrite && op === 'propose' && path.at(-1) === 'reasons'),
   stopsAt('6E-2/intake', ({ isOddWrite, path, got }) => isOddWrite && path.length === 0 && is('refused', got)),
   // Only the reference under `proposal` keeps an accepted proposal when its term ends.
@@ -198,7 +209,7 @@ const OF_RPCS: readonly Allowance[] = [
   // The reference advances an RPC only when it is polled. A store may have gone on as soon as it could, before another
   // key entry was applied. I11 and I26 to I28 judge what it does.
   stopsAt('6E-1/admin-checks', (one) => one.wasOvertaken && one.referenceRefusal?.length === 0 && differsInOutcome(one)
-    && !one.op.startsWith('cutover.')),
+    && !one.op.startsWith('cutover.') && !blamesRequest(one)),
   permits('6E-1/admin-checks', (one) => one.wasOvertaken && fieldOf(one) === 'response.members'),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'

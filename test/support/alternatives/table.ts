@@ -23,7 +23,7 @@ import * as waits from './kit-waits.js';
 import type { Variant } from './variant.js';
 import {
   backsOff, declaresNoHalts, haltedSaysNotLeader, ignoresRepeatedSnapshot, incapableWhenHalted, limitsWritesTo4KiB,
-  repeatsHalt, saysSidecarUnreadable,
+  refusesInvalidWrites, repeatsHalt, saysSidecarUnreadable,
 } from './wrappers.js';
 
 export interface ReferenceVariant extends Variant {
@@ -169,6 +169,7 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
       wrap: limitsWritesTo4KiB, run: 'tables/last-entry/own-large-write/encrypted/restart/*',
       kits: [callers.LIMITS_WRITES],
     },
+    'validates-writes': { wrap: refusesInvalidWrites, run: 'tables/payloads/client-write/*' },
   },
   '6E-2/proposal-resolved-once': {
     'lost-with-term': onKits(callers.LOST_WITH_TERM),

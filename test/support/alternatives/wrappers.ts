@@ -64,6 +64,14 @@ export const limitsWritesTo4KiB: Design = (adapter) => differing(adapter, {
   },
 });
 
+/** Its clients send no batches and no untagged requests. */
+export const refusesInvalidWrites: Design = (adapter) => differing(adapter, {
+  'propose': (args, node) => {
+    if (args.source === 'client-write' && !/^00../.test(args.data ?? '')) throw new Refused(['request-invalid']);
+    return handled(adapter, 'propose')(args, node);
+  },
+});
+
 /** It proposes a dropped proposal again at the next tick. */
 export const backsOff: Design = (adapter) => {
   const dropped = new Set<string>();
