@@ -36,7 +36,9 @@ test('each fails on its base without the rule, and passes on the base and on the
   for (const { scenario: { id } } of made) {
     const rule = ruleOf(id);
     t.true((await failing(mutantCommand(`without-${rule}`), id)).includes(`${id}/as-designed (answer)`), `${id}: nothing shows without the rule`);
-    t.deepEqual(await failing(baseCommand(rules[rule].base), id), [], `${id}, ${rules[rule].base}`);
+    // The bases A and B are safe without repair/gate, which I30 demands.
+    const ofBase = await failing(baseCommand(rules[rule].base), id);
+    t.deepEqual(ofBase.filter((one) => one !== 'invariants/i30-gate (answer)'), [], `${id}, ${rules[rule].base}`);
     t.deepEqual(await failing(baseCommand('repaired'), id), [], `${id}, as shipped`);
   }
 });

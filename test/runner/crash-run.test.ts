@@ -79,7 +79,8 @@ test('with --run, a crash that is not survived fails the run, and only the selec
 
 test('the check of the crashes is there when crashes are asked for and can be made', async (t) => {
   const planned = async (declared: object, crash: string) => {
-    const { report, events } = await run('well', [one], { declared, crash, run: ['crashes/*', 'extra/**'], profile: 'proposal' });
+    const selection = ['crashes/*', 'extra/**', 'invariants/*'];
+    const { report, events } = await run('well', [one], { declared, crash, run: selection, profile: 'proposal' });
     return { report, check: events.flatMap((event) => event.type === 'plan' ? event.checks : []).find(({ id }) => id.startsWith('crashes/')) };
   };
   t.is((await planned(DISKS.virtual, 'none')).check, undefined);
