@@ -190,6 +190,8 @@ const BEYOND_ALLOWANCES: readonly Bug[] = [
     refusesAfterWait('not-bootstrapped')],
   ['blames the request of an RPC that has waited for a key entry', 'repaired', 14, /^admin.poll answer is/,
     refusesAfterWait('proposer-absent', 'waitedForKeyEntry')],
+  ['says that such an RPC has expired, although no time has passed', 'repaired', 14, /^admin.poll answer is/,
+    refusesAfterWait('call-expired', 'waitedForKeyEntry')],
   ['refuses an RPC that has waited, as if a rotation had overtaken it', 'repaired', 7, /^admin.poll answer is/,
     replyingAt('admin.poll', 'RotateDEK', (next) => next.is === 'ticket' ? refusal('writer-not-registered') : next)],
   ['refuses a join for an epoch that is in range', 'repaired', 41, /^breaks I26/, {

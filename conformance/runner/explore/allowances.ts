@@ -56,10 +56,13 @@ const differsInOutcome = (one: Difference): boolean => one.of === 'answer' && ['
 /** Only a request for an entry waits for its turn, and only until it is cancelled. */
 const isQueueable = ({ op, rpc = '' }: Difference): boolean => op !== 'admin.expire' && !/^(Get|Resync)/.test(rpc);
 
-/** The reasons that depend on the leader's state, and so on the moment at which it checks a request. */
+/**
+ * The reasons that depend on the leader's state, and so on the moment at which it checks a request. I26 judges those
+ * of `CAUSES`. Nothing judges the others once an RPC has been overtaken.
+ */
 const REASONS_OF_STATE = [
   ...CAUSES.keys(), 'local-epoch-exhausted', 'local-epoch-out-of-range', 'node-id16-taken', 'key-id-rebound',
-  'cutover-already-active', 'proposal-dropped', 'call-expired',
+  'cutover-already-active', 'proposal-dropped',
 ];
 
 /** Does the store refuse for a reason that no other timing can explain? */

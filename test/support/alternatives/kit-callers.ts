@@ -28,6 +28,14 @@ export const LIMITS_WRITES: KitVariant = {
   ],
 };
 
+export const VALIDATES_WRITES: KitVariant = {
+  run: ['tables/payloads/client-write/*'], paths: ['propose'],
+  go: [GO.accept('if len(payload) == 0 || payload[0] >= 8 { taken("propose"); return errRequestInvalid }')],
+  typescript: [TS.accept(`if (payload.length === 0 || payload[0] >= 8) {
+    taken('propose');
+    throw new StoreError('request-invalid', 'empty or untagged'); }`)],
+};
+
 /** @param handler the body of a function of `error`, of the call's `signal`, and of `run`, which proposes again */
 const whenRaftFails = (handler: string) =>
   TS.store(`around(node.engine, 'propose', (run, payload, signal) => run().catch(async (error) => {

@@ -169,7 +169,9 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
       wrap: limitsWritesTo4KiB, run: 'tables/last-entry/own-large-write/encrypted/restart/*',
       kits: [callers.LIMITS_WRITES],
     },
-    'validates-writes': { wrap: refusesInvalidWrites, run: 'tables/payloads/client-write/*' },
+    'validates-writes': {
+      wrap: refusesInvalidWrites, run: 'tables/payloads/client-write/*', kits: [callers.VALIDATES_WRITES],
+    },
   },
   '6E-2/proposal-resolved-once': {
     'lost-with-term': onKits(callers.LOST_WITH_TERM),

@@ -64,10 +64,10 @@ export const limitsWritesTo4KiB: Design = (adapter) => differing(adapter, {
   },
 });
 
-/** Its clients send no batches and no untagged requests. */
+/** It refuses the empty payload and untagged requests. */
 export const refusesInvalidWrites: Design = (adapter) => differing(adapter, {
   'propose': (args, node) => {
-    if (args.source === 'client-write' && !/^00../.test(args.data ?? '')) throw new Refused(['request-invalid']);
+    if (args.source === 'client-write' && !/^0[0-7]/.test(args.data ?? '')) throw new Refused(['request-invalid']);
     return handled(adapter, 'propose')(args, node);
   },
 });
