@@ -49,7 +49,9 @@ for (const [mistake, [scenario, failure]] of Object.entries(CAUGHT)) {
     const options = { env: { MISTAKE: mistake }, baseline: emptyListOf('0.13.0'), skip: ['**/*-with-watermark'] };
     const report = await judge(preemptibleGoStore, MISTAKES, [`${scenario}/*`], options);
     t.regex(failuresOf(report).join('\n'), failure);
-    t.deepEqual(new Set(report.baseline?.differing.map(({ since }) => since)), new Set(['0.14.0']));
+    // With an early comparison, the leader appends although it has not asked a member. That also breaks I28.
+    const versions = mistake === 'early comparison' ? ['0.14.0', '0.17.0'] : ['0.14.0'];
+    t.deepEqual(new Set(report.baseline?.differing.map(({ since }) => since)), new Set(versions));
   });
 }
 
