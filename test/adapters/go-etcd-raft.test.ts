@@ -41,6 +41,7 @@ withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes g
   const passed = [...printed.matchAll(/^--- PASS: (\w+)/gm)].map(([, name]) => name);
   t.deepEqual(passed, [
     'TestH2', 'TestUnstableCutoverEntry', 'TestForwardedProposal', 'TestLaggingFollower', 'TestHaltInABatch',
+    'TestResyncAfterACommit',
     'TestVoteSurvivesRestart', 'TestTermSurvivesCompaction', 'TestMembershipEntrySurvivesRestart',
   ]);
   shell(t, join(clone, ETCD_RAFT), 'go vet ./...');

@@ -157,7 +157,10 @@ const KNOWN_FAULTS = [
   // So it does if that key has the last epoch.
   {
     store: goStoreOf('ef697f3'),
-    fails: ['snapshot/last-epoch/refused', 'tables/writes/install-rotation/sidecar-1/goes-on/fresh-epoch'],
+    fails: [
+      'snapshot/last-epoch/refused', 'tables/writes/install-rotation/sidecar-1/goes-on/fresh-epoch',
+      'invariants/i32-fresh-epoch',
+    ],
   },
   // It goes on after a failed install. Only `repaired` requires the halt.
   { store: exampleOf('ef697f3'), fails: [], goesOn: true },
