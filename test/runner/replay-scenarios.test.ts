@@ -2,10 +2,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type { ReplayEvent } from '../../conformance/runner/replay/replay.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { replayScenario, type ReplayEvent } from '../../conformance/runner/replay/replay.js';
 import type { ScenarioFile } from '../../conformance/suite/scenarios/schema.js';
 import { manyCommands } from '../support/many-commands.js';
 import { cutcheck } from '../support/command.js';
+import { suite } from '../support/reference-run.js';
 import { stepsOf } from '../support/replay-command.js';
 import { home, puppet, replica } from '../support/puppet-run.js';
 
@@ -104,4 +107,20 @@ test.serial('what cannot be replayed is one sentence', async (t) => {
     t.is(stderr.trim().split('\n').length, 1, stderr);
   }
   t.regex(help?.stdout ?? '', /--step[\s\S]*Exit codes:\n {2}0[\s\S]*could not be driven/);
+});
+
+// A replay asks for the state after every step, so at level L1 its invariants see more than those of a run.
+test.serial('the reference passes the replay of each written scenario of level L1', async (t) => {
+  const written = suite.scenarios
+    .filter(({ scenario }) => scenario.level === 'L1' && !scenario.id.startsWith('tables/'));
+  const failing = [];
+  for (const loaded of written) {
+    const { failed } = await replayScenario(loaded, {
+      command: baseCommand('repaired'), start: startsInProcess(servedInProcess), profile: 'repaired', seed: '01',
+      slow: 60, digest: suite.digest, pace: () => Promise.resolve(true), onEvent() {},
+    });
+    if (failed) failing.push(loaded.scenario.id);
+  }
+  t.true(written.some(({ scenario }) => scenario.id === 'disk/log'));
+  t.deepEqual(failing, []);
 });

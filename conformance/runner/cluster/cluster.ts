@@ -154,10 +154,17 @@ export class Cluster {
   async append(node: string, entries: readonly Standing[]): Promise<Told> {
     const told = await this.nodes.ask('append', { entries: entries.map(messageOf) }, node);
     if ('outcome' in told && 'ok' in told.outcome) {
-      this.book.put(node, entries);
+      if (!this.#areCommitted(node, entries)) this.book.put(node, entries);
       this.logged(node);
     }
     return told;
+  }
+
+  /** An append that only repeats committed entries leaves the entries after them in the log (base/log-append). */
+  #areCommitted(node: string, entries: readonly Standing[]): boolean {
+    const commit = this.running.get(node)?.commit ?? 0n;
+    const log = this.book.log(node).entries ?? [];
+    return entries.every(({ index, entry }) => index <= commit && log[Number(index) - 1]?.entry === entry);
   }
 
   async commit(node: string, to: bigint): Promise<Told> {
