@@ -1,4 +1,5 @@
 /** `explore` accuses no store for a choice after which its logs or files differ from those of the reference. */
+import type { ExecutionContext } from 'ava';
 import { differences } from '../../conformance/runner/explore/differences.js';
 import { Player } from '../../conformance/runner/explore/player.js';
 import { judgeHistory } from '../../conformance/runner/explore/verdict.js';
@@ -80,12 +81,17 @@ const HISTORIES: Readonly<Record<string, Step[]>> = {
   ],
 };
 
-withGo('a store that makes permitted choices differs, and is not accused', async (t) => {
+function playersOf(t: ExecutionContext, edits: readonly Edit[]): { reference: Player; store: Player } {
   const options = { profile: 'repaired', seed: '5e1f02', slow: 10 } as const;
   const inProcess = startsInProcess(servedInProcess);
   const reference = new Player({ ...options, command: baseCommand('repaired'), start: inProcess });
-  const store = new Player({ ...options, command: built(goStore, CHOICES).command });
+  const store = new Player({ ...options, command: built(goStore, edits).command });
   t.teardown(() => Promise.all([reference.end(), store.end()]));
+  return { reference, store };
+}
+
+withGo('a store that makes permitted choices differs, and is not accused', async (t) => {
+  const { reference, store } = playersOf(t, CHOICES);
   for (const [name, steps] of Object.entries(HISTORIES)) {
     const history = { level: 'L2', entries, steps } as const;
     const due = await reference.play(history);
@@ -94,3 +100,30 @@ withGo('a store that makes permitted choices differs, and is not accused', async
     t.is(judgeHistory(due, came).failure, null, name);
   }
 });
+
+const applyOnFailing = (what: 'fsm' | 'sidecar'): Step[] => [
+  { on, op: 'commit', to: 'last' }, { on, op: 'disk.fail', what, from: 1 }, { on, op: 'apply', may: ['ok', 'halted'] },
+  { on, op: 'disk.heal' },
+];
+
+/** The spec leaves no choice in these, so the whole history is compared. */
+const WITHOUT_CHOICE: Readonly<Record<string, Step[]>> = {
+  'names the new key in a storage cutover that has waited for a rotation': [
+    ...start, { on, op: 'append', entries: ['as-storage'] }, elect('first'), { on, op: 'members', voters: [on] },
+    { on, op: 'admin', rpc: 'EnableStorageEnvelope', call: 'cut', request: proposer }, ...sync(),
+    { on, op: 'admin.poll', call: 'cut' }, { on, op: 'admit', ticket: 'cut', entry: 'cutover' }, ...sync(),
+  ],
+  'does not write a sidecar that has the replayed rotation': [
+    ...start, { on, op: 'append', entries: ['as-raft'] }, ...applyOnFailing('fsm'),
+    { on, op: 'close' }, { on, op: 'open' }, ...applyOnFailing('sidecar'),
+  ],
+};
+
+for (const [name, steps] of Object.entries(WITHOUT_CHOICE)) {
+  withGo(`the Go store ${name}`, async (t) => {
+    const { reference, store } = playersOf(t, []);
+    const history = { level: 'L2', entries, steps } as const;
+    const { failure, comparedSteps } = judgeHistory(await reference.play(history), await store.play(history));
+    t.deepEqual({ failure, comparedSteps }, { failure: null, comparedSteps: steps.length });
+  });
+}

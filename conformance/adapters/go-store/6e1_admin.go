@@ -107,7 +107,6 @@ func (n *node) enableStorageEnvelope(ctx context.Context, request adminRequest) 
 		summary = append(summary, summaryOfReport(cutcheck.OrZero(r)))
 		return n.checkReport(member, r)
 	})
-	c := cutcheck.Change{Does: cutcheck.StorageCutover, Key: n.sidecar.Active.Storage, Purpose: cutcheck.PurposeStorage}
 	if err == nil {
 		err = n.awaitEarlierEntries(ctx)
 	}
@@ -117,6 +116,8 @@ func (n *node) enableStorageEnvelope(ctx context.Context, request adminRequest) 
 	if err != nil {
 		return result, err
 	}
+	// An earlier entry may have rotated the key, so it is read after the wait.
+	c := cutcheck.Change{Does: cutcheck.StorageCutover, Key: n.sidecar.Active.Storage, Purpose: cutcheck.PurposeStorage}
 	switch result, err = n.proposeWithProposer(ctx, request, c); {
 	case err != nil:
 		return result, err

@@ -61,7 +61,7 @@ func (n *node) applyEncryptionEntry(next *state, payload []byte) (result, halt e
 		}
 		return n.applyEncryptionEntry(next, payload)
 	}
-	if a.dirty {
+	if a.dirty && !a.repeatsSidecar() {
 		if err := n.saveSidecar(a.sidecar); err != nil {
 			return nil, because(errApplyRefused, err)
 		}
