@@ -251,6 +251,19 @@ test.serial('under proposal, the repaired design explains a difference', async (
   t.deepEqual(counterexamples.map(({ composition, isExcused }) => [composition, isExcused]), [['repaired', true]]);
 });
 
+test.serial('a composition explains no difference that comes after its comparison has ended', async (t) => {
+  const wrap: Design = (adapter) => differing(adapter, {
+    'state': async (args, node) => {
+      const state = await handled(adapter, 'state')(args, node) as StateMessage;
+      const wrapsAsLeader = state.wrap === true && state.role?.is === 'leader';
+      return wrapsAsLeader && state.gate ? { ...state, gate: { ...state.gate, admins: 'closed' } } : state;
+    },
+  });
+  const options = { command, start: await adapterWith([{ wrap }], 'proposal'), profile: 'proposal', slow: 20 } as const;
+  const { counterexamples = [] } = await explore({ ...options, from: 1, histories: 1 }) ?? {};
+  t.deepEqual(counterexamples.map(({ composition, isExcused }) => [composition, isExcused]), [[null, false]]);
+});
+
 test.serial('another composition explains no broken invariant', async (t) => {
   const options = { command: baseCommand('upstream'), start, profile: 'repaired', slow: 20 } as const;
   const { counterexamples = [] } = await explore({ ...options, from: 1, histories: 1 }) ?? {};
