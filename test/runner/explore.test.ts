@@ -99,6 +99,24 @@ test('a leader may append a repeated bootstrap only if replicas accept it', (t) 
   t.false(endsComparison({ ...admit, got: { ok: {} }, bootstrap: 'rejected' }));
 });
 
+test('a join may wrap its entry under an earlier key only under proposal', (t) => {
+  const admit = { ...ANSWER, op: 'admit', path: ['key'], expected: 3, got: 8 };
+  t.true(endsComparison({ ...admit, isJoin: true, underProposal: true }));
+  t.false(endsComparison({ ...admit, isJoin: true, underProposal: false }));
+  t.false(endsComparison({ ...admit, isJoin: false, underProposal: true }));
+});
+
+test('no node is asked for a snapshot at index 0, as a shrunk history might', async (t) => {
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
+  t.teardown(() => player.end());
+  const on = 'n1';
+  const { played } = await player.play({
+    level: 'L2',
+    steps: [{ on, op: 'open' }, { on, op: 'members', voters: [on] }, { on, op: 'snapshot.take', snapshot: 'empty' }],
+  });
+  t.like(played.stopped, { kind: 'setup', step: 3, got: 'n1 has applied no entry, so it cannot take a snapshot' });
+});
+
 for (const profile of ['repaired', 'proposal'] as const) {
   test(`a whole history is a scenario that loads, under ${profile}`, async (t) => {
     const player = new Player({ command: baseCommand(profile), start, profile, seed: '5e1f02', slow: 20 });

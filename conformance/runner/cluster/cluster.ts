@@ -109,6 +109,19 @@ export class Cluster {
     return told;
   }
 
+  /** The protocol has no answer for a snapshot at index 0, so a node that has applied nothing is not asked for one. */
+  async takeSnapshot(node: string): Promise<Told> {
+    const lastSeen = this.#moments.findLast((moment) => moment.node === node && moment.states.length > 0);
+    if (lastSeen?.states.at(-1)?.applied === '0') {
+      const state = await this.nodes.state(node);
+      if ('kind' in state) return { stop: state };
+      if (state.applied === '0' && !state.halted) {
+        return { stop: { kind: 'setup', got: `${node} has applied no entry, so it cannot take a snapshot` } };
+      }
+    }
+    return this.answered(node, 'snapshot.take', {});
+  }
+
   /** Sends a snapshot. On a failing disk, an install can take effect although its answer is not `ok`. */
   async install(node: string, snapshot: Snapshot, data: string): Promise<Told> {
     const before = hasFailingDisk(this.#moments, node) ? await this.nodes.state(node) : null;

@@ -224,8 +224,10 @@ const OF_RPCS: readonly Allowance[] = [
   // If a rotation overtakes the leader's registration for an RPC, it may register again, or refuse the RPC.
   stopsAt('6E-2/writer-registered', (one) => one.wasOvertaken && fieldOf(one) === 'is' && one.op === 'admin.poll'
     && [one.referenceRefusal, one.refusal].some((reasons) => hasReason(reasons, 'writer-not-registered'))),
-  // An RPC may wrap its entry as soon as that registration is applied, between two entries of one apply. I21 judges it.
-  stopsAt('6E-2/writer-registered', (one) => one.underProposal && one.rpc !== undefined && fieldOf(one) === 'key'),
+  // An RPC or a join may wrap its entry as soon as the leader's or the joiner's registration is applied, between two
+  // entries of one apply. I21 judges it.
+  stopsAt('6E-2/writer-registered', (one) =>
+    one.underProposal && (one.rpc !== undefined || one.isJoin) && fieldOf(one) === 'key'),
   // An RPC may end with its term, or at its own next step. I12 and I27 judge what it answers.
   permits('base/leader-role', (one) => one.outlivedTerm && one.of === 'answer' && one.op !== 'admit'),
   stopsAt('base/leader-role', (one) => one.outlivedTerm && one.rpc !== 'ResyncSidecar' && differsInOutcome(one)),

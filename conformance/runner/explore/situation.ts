@@ -52,6 +52,8 @@ export interface Situation {
 
   // The step.
   readonly rpc: string | undefined;
+  /** The request adds a member. */
+  readonly isJoin: boolean;
   /** The request is a repeated bootstrap, which replicas would accept or reject. */
   readonly bootstrap: 'acceptable' | 'rejected' | undefined;
   readonly promotesItself: boolean;
@@ -251,6 +253,7 @@ export class Situations {
     return {
       rpc, sawTick: this.#ticked.has(name), mayHaveExpired: this.#ticked.get(name) === true,
       bootstrap: isBootstrap ? repeatedBootstrap(reference.lastState) : undefined,
+      isJoin: request !== undefined && 'member' in request,
       promotesItself: 'member' in step && step.member === step.on,
       isOddWrite: payload !== undefined && ('hex' in payload || 'repeat' in payload),
       repeatsSnapshot: 'snapshot' in step && this.#snapshotIndexes.get(step.snapshot) === reference.lastState?.applied,
