@@ -81,10 +81,10 @@ const HISTORIES: Readonly<Record<string, Step[]>> = {
   ],
 };
 
-function playersOf(t: ExecutionContext, edits: readonly Edit[]): { reference: Player; store: Player } {
-  const options = { profile: 'repaired', seed: '5e1f02', slow: 10 } as const;
+function playersOf(t: ExecutionContext, edits: readonly Edit[], profile: 'repaired' | 'proposal' = 'repaired') {
+  const options = { profile, seed: '5e1f02', slow: 10 } as const;
   const inProcess = startsInProcess(servedInProcess);
-  const reference = new Player({ ...options, command: baseCommand('repaired'), start: inProcess });
+  const reference = new Player({ ...options, command: baseCommand(profile), start: inProcess });
   const store = new Player({ ...options, command: built(goStore, edits).command });
   t.teardown(() => Promise.all([reference.end(), store.end()]));
   return { reference, store };
@@ -127,3 +127,23 @@ for (const [name, steps] of Object.entries(WITHOUT_CHOICE)) {
     t.deepEqual({ failure, comparedSteps }, { failure: null, comparedSteps: steps.length });
   });
 }
+
+withGo('under proposal, the slower of two storage cutovers may say that the envelope was active', async (t) => {
+  const { reference, store } = playersOf(t, [], 'proposal');
+  const begin = (call: string): Step => ({ on, op: 'admin', rpc: 'EnableStorageEnvelope', call, request: proposer });
+  const report = (call: string): Step => ({ on, op: 'capability', call, of: 'n2' });
+  const finish = (call: string): Step[] => [
+    { on, op: 'admin.poll', call }, { on, op: 'admit', ticket: call, entry: `of-${call}` }, ...sync(),
+    { on, op: 'admin.poll', call },
+  ];
+  const steps: Step[] = [
+    ...lead, { on: 'n2', op: 'open' }, { on: 'n2', op: 'replicate', from: on, apply: true },
+    { on, op: 'members', voters: [on, 'n2'] },
+    begin('fast'), begin('slow'), report('fast'), report('slow'), ...finish('fast'), ...finish('slow'),
+  ];
+  const history = { level: 'L2', entries, steps } as const;
+  const [due, came] = [await reference.play(history), await store.play(history)];
+  t.true([...differences(due, came)].some(({ path }) => path.at(-1) === 'was_already_active'));
+  const { failure, comparedSteps } = judgeHistory(due, came);
+  t.deepEqual({ failure, comparedSteps }, { failure: null, comparedSteps: steps.length });
+});

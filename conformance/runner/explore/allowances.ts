@@ -214,6 +214,9 @@ const OF_RPCS: readonly Allowance[] = [
   stopsAt('6E-1/admin-checks', (one) => one.wasOvertaken && one.referenceRefusal?.length === 0 && differsInOutcome(one)
     && !one.op.startsWith('cutover.') && !blamesRequest(one)),
   permits('6E-1/admin-checks', (one) => one.wasOvertaken && fieldOf(one) === 'response.members'),
+  // The slower of two storage cutovers may say that the envelope was active. I27 judges its index.
+  permits('6E-1/admin-checks', (one) => one.underProposal && one.lostToStorageCutover
+    && one.rpc === 'EnableStorageEnvelope' && fieldOf(one) === 'response.was_already_active' && one.got === true),
   // A resync that has waited may be answered between two entries of one apply. I29 judges its keys.
   permits('6E-1/sidecar-reports', (one) => one.rpc === 'ResyncSidecar' && one.op !== 'admin'
     && one.path[0] === 'response' && fieldOf(one) !== 'response.purposes_by_id'),

@@ -73,6 +73,8 @@ export interface Situation {
   readonly afterCutover: boolean;
   /** Another's key entry was applied while the step's call was open. */
   readonly wasOvertaken: boolean;
+  /** One of those entries was a storage cutover. */
+  readonly lostToStorageCutover: boolean;
   /** The step's call has finished the drain. */
   readonly afterDrain: boolean;
   /** The node's role has changed since the step's call began. */
@@ -123,6 +125,7 @@ export class Situations {
   /** By request, whether the last tick since its beginning was short. */
   readonly #ticked = new Map<string, boolean>();
   readonly #overtaken = new Set<string>();
+  readonly #lostToStorageCutover = new Set<string>();
   /** The request for which the reference has appended each entry. */
   readonly #proposers = new Map<string, string | undefined>();
   readonly #drained = new Set<string>();
@@ -162,7 +165,9 @@ export class Situations {
     for (const open of node.openCalls) {
       this.#keysOfCalls.set(open, new Set(this.#keysOfCalls.get(open)).add(raftKeyOf(reference.lastState)));
       if (op === 'apply' && reference.state?.['cutover'] !== '0') this.#openAtCutover.add(open);
-      if (node.newKeyEntries.some(({ entry }) => this.#proposers.get(entry) !== open)) this.#overtaken.add(open);
+      const ofOthers = node.newKeyEntries.filter(({ entry }) => this.#proposers.get(entry) !== open);
+      if (ofOthers.length > 0) this.#overtaken.add(open);
+      if (ofOthers.some((one) => changeOf(one)?.does === 'storage-cutover')) this.#lostToStorageCutover.add(open);
     }
     if (call !== undefined && okIn(reference)['phase'] === 'drained') this.#drained.add(call);
     if (op === 'snapshot.take' && 'snapshot' in step) {
@@ -260,7 +265,7 @@ export class Situations {
       guessesPurposes: reference.moment.op === 'sidecar.resync' && !reportsPurposes(this.#actual),
       isShortTick: isShortTick(step),
       afterCutover: this.#openAtCutover.has(name), afterDrain: this.#drained.has(name),
-      wasOvertaken: this.#overtaken.has(name),
+      wasOvertaken: this.#overtaken.has(name), lostToStorageCutover: this.#lostToStorageCutover.has(name),
       outlivedTerm: this.#outlived.has(name), cancelled: this.#cancelled.has(name),
       drainAwaitsApply: waitsInDrain && reference.accepted.every((ticket) => this.#isOfAdmin(ticket)),
       isUnknown: ok['outcome'] === 'unknown',
