@@ -54,6 +54,20 @@ test('a difference in the answer to a step with "if" is saved as a scenario that
   t.true(passesLint({ ...judgeHistory(due, due), failure: { kind: 'admit answer term', step, difference } }));
 });
 
+test('so is a difference in a field that the reference omits, whatever its type', async (t) => {
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
+  t.teardown(() => player.end());
+  const on = 'n1';
+  const due = await player.play({
+    level: 'L2', steps: [{ on, op: 'open' }, { on, op: 'admin', rpc: 'GetCapability', call: 'ask' }],
+  });
+  const values = { sidecar_present: true, local_epoch: 3, applied_index: '7', wrapped_deks_by_id: { 8: '00' } };
+  for (const [field, got] of Object.entries(values)) {
+    const difference = { ...ANSWER, step: 2, op: 'admin', path: ['response', field], expected: undefined, got };
+    t.true(passesLint({ ...judgeHistory(due, due), failure: { kind: field, step: 2, difference } }), field);
+  }
+});
+
 // A process runs one edited mutant at a time.
 test.serial('a fault becomes a short scenario that the reference passes and the store fails', async (t) => {
   const store = storeOf(mutantCommand('uncommitted-key-stays'));
@@ -104,6 +118,21 @@ test('a join may wrap its entry under an earlier key only under proposal', (t) =
   t.true(endsComparison({ ...admit, isJoin: true, underProposal: true }));
   t.false(endsComparison({ ...admit, isJoin: true, underProposal: false }));
   t.false(endsComparison({ ...admit, isJoin: false, underProposal: true }));
+});
+
+test('an append that repeats an applied entry after a restart leaves the later entries in the log', async (t) => {
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
+  t.teardown(() => player.end());
+  const on = 'n1';
+  const { played, violations } = await player.play({
+    level: 'L2',
+    entries: { one: { plain: { text: 'one' } }, two: { plain: { text: 'two' } } },
+    steps: [
+      { on, op: 'open' }, { on, op: 'append', entries: ['one', 'two'] }, { on, op: 'commit', to: 'one' },
+      { on, op: 'apply' }, { on, op: 'close' }, { on, op: 'open' }, { on, op: 'append', entries: ['one'], at: '1' },
+    ],
+  });
+  t.deepEqual([played.stopped, violations], [null, []]);
 });
 
 test('no node is asked for a snapshot at index 0, as a shrunk history might', async (t) => {

@@ -26,6 +26,8 @@ interface Running {
 export interface ClusterOptions {
   /** Entries are applied one by one, with a state after each. */
   readonly oneByOne?: boolean;
+  /** The play stops before a snapshot at index 0, which no `ok` can describe. Shrinking can leave such a step. */
+  readonly avoidsEmptySnapshots?: boolean;
 }
 
 /** The most entries of one apply that are asked for one by one. */
@@ -109,17 +111,17 @@ export class Cluster {
     return told;
   }
 
-  /** The protocol has no answer for a snapshot at index 0, so a node that has applied nothing is not asked for one. */
   async takeSnapshot(node: string): Promise<Told> {
-    const lastSeen = this.#moments.findLast((moment) => moment.node === node && moment.states.length > 0);
-    if (lastSeen?.states.at(-1)?.applied === '0') {
-      const state = await this.nodes.state(node);
-      if ('kind' in state) return { stop: state };
-      if (state.applied === '0' && !state.halted) {
-        return { stop: { kind: 'setup', got: `${node} has applied no entry, so it cannot take a snapshot` } };
-      }
+    if (this.#options.avoidsEmptySnapshots === true && this.#lastApplied(node) === 0n) {
+      return { stop: { kind: 'setup', got: `${node} has applied no entry, so it cannot take a snapshot` } };
     }
-    return this.answered(node, 'snapshot.take', {});
+    return await this.answered(node, 'snapshot.take', {});
+  }
+
+  /** The applied index in the last state that the node has reported. */
+  #lastApplied(node: string): bigint {
+    const moment = this.#moments.findLast((one) => one.node === node && one.states.length > 0);
+    return BigInt(moment?.states.at(-1)?.applied ?? 0);
   }
 
   /** Sends a snapshot. On a failing disk, an install can take effect although its answer is not `ok`. */
@@ -177,7 +179,9 @@ export class Cluster {
   #areCommitted(node: string, entries: readonly Standing[]): boolean {
     const commit = this.running.get(node)?.commit ?? 0n;
     const log = this.book.log(node).entries ?? [];
-    return entries.every(({ index, entry }) => index <= commit && log[Number(index) - 1]?.entry === entry);
+    // A start resets the commit index, and keeps the applied index.
+    const isCommitted = (index: bigint): boolean => index <= commit || index <= this.#lastApplied(node);
+    return entries.every(({ index, entry }) => log[Number(index) - 1]?.entry === entry && isCommitted(index));
   }
 
   async commit(node: string, to: bigint): Promise<Told> {

@@ -19,7 +19,10 @@ export function checkOf(difference: Difference, names: Names): ScenarioCheckSpec
 }
 
 function expectationOf(difference: Difference, names: Names): Expected {
-  const { path, expected, kind } = difference;
+  const { path, expected, got, kind } = difference;
+  const [message, field = ''] = path;
+  const isZeroField = message === 'response' && field !== 'members' && path.length === 2 && expected === undefined;
+  if (isZeroField) return { ok: { next: { response: { [field]: zeroLike(got) } } } };
   if (kind === 'ok') return { ok: path.length === 0 ? {} : patternAt(protocolPath(difference), expected, names) };
   if (kind === 'unknown') return { unknown: true };
   const listed = path.length === 0 ? ((expected as Fields)[kind] as Fields)['reasons'] : expected;
@@ -44,7 +47,13 @@ const LISTS: Readonly<Record<string, (name: string) => Patterns>> = {
   tickets: (name) => ({ ticket: { $saved: `${name}.ticket` } }),
 };
 
-const ZERO: Pattern = { $oneOf: [{ $absent: true }, 0, '0', '', false] };
+/** Absent, or the zero of the type that the store's value has. A pattern of another type would not load. */
+function zeroLike(value: Value): Pattern {
+  const absent = { $absent: true };
+  if (typeof value === 'boolean') return { $oneOf: [absent, false] };
+  if (typeof value === 'number') return { $oneOf: [absent, 0] };
+  return typeof value === 'string' ? { $oneOf: [absent, /^\d+$/.test(value) ? '0' : ''] } : absent;
+}
 
 function patternAt([name = '', ...rest]: readonly string[], expected: Value, names: Names): Patterns {
   const [field = ''] = rest;
@@ -52,7 +61,6 @@ function patternAt([name = '', ...rest]: readonly string[], expected: Value, nam
   if (name === 'response' && field === 'members') {
     return { response: { capability_summary: { $count: Number(expected ?? 0) } } };
   }
-  if (name === 'response' && rest.length === 1 && expected === undefined) return { response: { [field]: ZERO } };
   if (rest.length > 0) return { [name]: patternAt(rest, expected, names) };
 
   if (name === 'halted') return { halted: expected === true ? { $not: null } : null };
