@@ -128,22 +128,27 @@ for (const [name, steps] of Object.entries(WITHOUT_CHOICE)) {
   });
 }
 
-withGo('under proposal, the slower of two storage cutovers may say that the envelope was active', async (t) => {
+const beginCutover = (call: string): Step =>
+  ({ on, op: 'admin', rpc: 'EnableStorageEnvelope', call, request: proposer });
+const report = (call: string): Step => ({ on, op: 'capability', call, of: 'n2' });
+const poll = (call: string): Step => ({ on, op: 'admin.poll', call });
+const applyEntryOf = (call: string): Step[] =>
+  [poll(call), { on, op: 'admit', ticket: call, entry: `of-${call}` }, ...sync()];
+
+const TWO_STORAGE_CUTOVERS: Step[] = [
+  ...lead, { on: 'n2', op: 'open' }, { on: 'n2', op: 'replicate', from: on, apply: true },
+  { on, op: 'members', voters: [on, 'n2'] }, beginCutover('fast'), beginCutover('slow'), report('fast'), report('slow'),
+  ...applyEntryOf('fast'), ...applyEntryOf('slow'), poll('slow'), poll('fast'),
+];
+
+withGo('under proposal, only the slower of two storage cutovers may say that the envelope was active', async (t) => {
+  const history = { level: 'L2', entries, steps: TWO_STORAGE_CUTOVERS } as const;
   const { reference, store } = playersOf(t, [], 'proposal');
-  const begin = (call: string): Step => ({ on, op: 'admin', rpc: 'EnableStorageEnvelope', call, request: proposer });
-  const report = (call: string): Step => ({ on, op: 'capability', call, of: 'n2' });
-  const finish = (call: string): Step[] => [
-    { on, op: 'admin.poll', call }, { on, op: 'admit', ticket: call, entry: `of-${call}` }, ...sync(),
-    { on, op: 'admin.poll', call },
-  ];
-  const steps: Step[] = [
-    ...lead, { on: 'n2', op: 'open' }, { on: 'n2', op: 'replicate', from: on, apply: true },
-    { on, op: 'members', voters: [on, 'n2'] },
-    begin('fast'), begin('slow'), report('fast'), report('slow'), ...finish('fast'), ...finish('slow'),
-  ];
-  const history = { level: 'L2', entries, steps } as const;
   const [due, came] = [await reference.play(history), await store.play(history)];
   t.true([...differences(due, came)].some(({ path }) => path.at(-1) === 'was_already_active'));
-  const { failure, comparedSteps } = judgeHistory(due, came);
-  t.deepEqual({ failure, comparedSteps }, { failure: null, comparedSteps: steps.length });
+  t.like(judgeHistory(due, came), { failure: null, comparedSteps: history.steps.length });
+
+  const alwaysSaysSo: Edit = ['6e1_admin.go', 'case n.sidecar.StorageCutover != uint64(', 'case 0 != uint64('];
+  const faulty = await playersOf(t, [alwaysSaysSo], 'proposal').store.play(history);
+  t.like(judgeHistory(due, faulty).failure, { step: history.steps.length });
 });

@@ -10,7 +10,7 @@ import { ALLOWANCES, endsComparison, isPermitted } from '../../conformance/runne
 import { Capabilities } from '../../conformance/runner/explore/capabilities.js';
 import { explore, type Exploration } from '../../conformance/runner/explore/explore.js';
 import { Player } from '../../conformance/runner/explore/player.js';
-import { passesLint } from '../../conformance/runner/explore/to-scenario.js';
+import { passesLint, scenarioFileOf } from '../../conformance/runner/explore/to-scenario.js';
 import { judgeHistory } from '../../conformance/runner/explore/verdict.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { HelloReply } from '../../conformance/protocol/messages.js';
@@ -19,6 +19,7 @@ import { startsInProcess, startsServed } from '../../conformance/driver/process/
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
+import { entries, RESYNC_OF_A_STRANGER } from '../support/alternatives/histories.js';
 import { DEFAULT_SEEDS, failedChecks, firstFailure } from '../support/explore.js';
 import { manyCommands } from '../support/many-commands.js';
 import { designOf } from '../../src/node/design.js';
@@ -54,17 +55,19 @@ test('a difference in the answer to a step with "if" is saved as a scenario that
   t.true(passesLint({ ...judgeHistory(due, due), failure: { kind: 'admit answer term', step, difference } }));
 });
 
-test('so is a difference in a field that the reference omits, whatever its type', async (t) => {
+test('a difference in a field that the reference leaves empty is saved as a scenario that it passes', async (t) => {
   const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
   t.teardown(() => player.end());
-  const on = 'n1';
-  const due = await player.play({
-    level: 'L2', steps: [{ on, op: 'open' }, { on, op: 'admin', rpc: 'GetCapability', call: 'ask' }],
-  });
-  const values = { sidecar_present: true, local_epoch: 3, applied_index: '7', wrapped_deks_by_id: { 8: '00' } };
+  const due = await player.play({ level: 'L2', entries, steps: RESYNC_OF_A_STRANGER });
+  const step = RESYNC_OF_A_STRANGER.length;
+  const values = {
+    was_already_active: true, local_epoch: 3, raft_envelope_cutover_index: '7', writer_registry_for_caller: { 8: 3 },
+  };
   for (const [field, got] of Object.entries(values)) {
-    const difference = { ...ANSWER, step: 2, op: 'admin', path: ['response', field], expected: undefined, got };
-    t.true(passesLint({ ...judgeHistory(due, due), failure: { kind: field, step: 2, difference } }), field);
+    const difference = { ...ANSWER, step, op: 'admin', path: ['response', field], expected: undefined, got };
+    const failed = { ...judgeHistory(due, due), failure: { kind: field, step, difference } };
+    const saved = { name: 'empty', scenario: scenarioFileOf('empty', field, failed) };
+    t.deepEqual(await failedChecks(storeOf(baseCommand('repaired')), saved), [], field);
   }
 });
 

@@ -73,7 +73,7 @@ export interface Situation {
   readonly afterCutover: boolean;
   /** Another's key entry was applied while the step's call was open. */
   readonly wasOvertaken: boolean;
-  /** One of those entries was a storage cutover. */
+  /** The storage cutover that has taken effect is another's entry. */
   readonly lostToStorageCutover: boolean;
   /** The step's call has finished the drain. */
   readonly afterDrain: boolean;
@@ -125,7 +125,6 @@ export class Situations {
   /** By request, whether the last tick since its beginning was short. */
   readonly #ticked = new Map<string, boolean>();
   readonly #overtaken = new Set<string>();
-  readonly #lostToStorageCutover = new Set<string>();
   /** The request for which the reference has appended each entry. */
   readonly #proposers = new Map<string, string | undefined>();
   readonly #drained = new Set<string>();
@@ -165,9 +164,7 @@ export class Situations {
     for (const open of node.openCalls) {
       this.#keysOfCalls.set(open, new Set(this.#keysOfCalls.get(open)).add(raftKeyOf(reference.lastState)));
       if (op === 'apply' && reference.state?.['cutover'] !== '0') this.#openAtCutover.add(open);
-      const ofOthers = node.newKeyEntries.filter(({ entry }) => this.#proposers.get(entry) !== open);
-      if (ofOthers.length > 0) this.#overtaken.add(open);
-      if (ofOthers.some((one) => changeOf(one)?.does === 'storage-cutover')) this.#lostToStorageCutover.add(open);
+      if (node.newKeyEntries.some(({ entry }) => this.#proposers.get(entry) !== open)) this.#overtaken.add(open);
     }
     if (call !== undefined && okIn(reference)['phase'] === 'drained') this.#drained.add(call);
     if (op === 'snapshot.take' && 'snapshot' in step) {
@@ -254,6 +251,8 @@ export class Situations {
     const source = request !== undefined && 'source' in request ? request.source : undefined;
     const payload = request !== undefined && 'payload' in request ? request.payload : undefined;
     const isBootstrap = rpc === 'BootstrapEncryption' || source === 'bootstrap';
+    const storageCutoverIndex = reference.lastState?.sidecar?.storage_cutover;
+    const storageCutover = reference.moment.log?.find(({ index }) => `${index}` === storageCutoverIndex);
     const waitsInDrain = ok['phase'] === 'gated' && ok['waits'] === true;
     return {
       rpc, sawTick: this.#ticked.has(name), mayHaveExpired: this.#ticked.get(name) === true,
@@ -265,7 +264,8 @@ export class Situations {
       guessesPurposes: reference.moment.op === 'sidecar.resync' && !reportsPurposes(this.#actual),
       isShortTick: isShortTick(step),
       afterCutover: this.#openAtCutover.has(name), afterDrain: this.#drained.has(name),
-      wasOvertaken: this.#overtaken.has(name), lostToStorageCutover: this.#lostToStorageCutover.has(name),
+      wasOvertaken: this.#overtaken.has(name),
+      lostToStorageCutover: storageCutover !== undefined && this.#proposers.get(storageCutover.entry) !== name,
       outlivedTerm: this.#outlived.has(name), cancelled: this.#cancelled.has(name),
       drainAwaitsApply: waitsInDrain && reference.accepted.every((ticket) => this.#isOfAdmin(ticket)),
       isUnknown: ok['outcome'] === 'unknown',

@@ -52,7 +52,9 @@ function zeroLike(value: Value): Pattern {
   const absent = { $absent: true };
   if (typeof value === 'boolean') return { $oneOf: [absent, false] };
   if (typeof value === 'number') return { $oneOf: [absent, 0] };
-  return typeof value === 'string' ? { $oneOf: [absent, /^\d+$/.test(value) ? '0' : ''] } : absent;
+  if (typeof value === 'string') return { $oneOf: [absent, /^\d+$/.test(value) ? '0' : ''] };
+  // An empty map is sent as such, so the pattern rules out the store's entries.
+  return isFields(value) ? Object.fromEntries(Object.keys(value).map((key) => [key, absent])) : absent;
 }
 
 function patternAt([name = '', ...rest]: readonly string[], expected: Value, names: Names): Patterns {

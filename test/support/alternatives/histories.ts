@@ -138,6 +138,9 @@ export const JOIN_BEHIND_A_BOOTSTRAP: Step[] =
 export const OWN_ROWS: Step[] =
   [...start, ...lead, { on, op: 'admin', rpc: 'ResyncSidecar', call, request: { caller_full_node_id: { $node: on } } }];
 
+export const RESYNC_OF_A_STRANGER: Step[] =
+  [...start, ...lead, { on, op: 'admin', rpc: 'ResyncSidecar', call, request: { caller_full_node_id: '77' } }];
+
 const catchUp: Step[] = [
   { on, op: 'snapshot.take', snapshot: 'state' },
   { on, op: 'admin', rpc: 'ResyncSidecar', call, request: { caller_full_node_id: { $node: 'n2' } } },
