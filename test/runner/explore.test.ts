@@ -19,7 +19,9 @@ import { startsInProcess, startsServed } from '../../conformance/driver/process/
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
+import { replying } from '../support/alternatives/admin-wrappers.js';
 import { entries, RESYNC_OF_A_STRANGER } from '../support/alternatives/histories.js';
+import { adapterWith } from '../support/alternatives/variant.js';
 import { DEFAULT_SEEDS, failedChecks, firstFailure } from '../support/explore.js';
 import { manyCommands } from '../support/many-commands.js';
 import { designOf } from '../../src/node/design.js';
@@ -55,19 +57,29 @@ test('a difference in the answer to a step with "if" is saved as a scenario that
   t.true(passesLint({ ...judgeHistory(due, due), failure: { kind: 'admit answer term', step, difference } }));
 });
 
-test('a difference in a field that the reference leaves empty is saved as a scenario that it passes', async (t) => {
+const NOT_EMPTY = [
+  ['ResyncSidecar', 'was_already_active', true], ['ResyncSidecar', 'local_epoch', 3],
+  ['ResyncSidecar', 'raft_envelope_cutover_index', '7'], ['ResyncSidecar', 'writer_registry_for_caller', { 8: 3 }],
+  ['GetCapability', 'wrapped_deks_by_id', { 8: '00' }],
+] as const;
+
+test('a field that the reference leaves empty is saved as a check that only the store fails', async (t) => {
   const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
   t.teardown(() => player.end());
-  const due = await player.play({ level: 'L2', entries, steps: RESYNC_OF_A_STRANGER });
-  const step = RESYNC_OF_A_STRANGER.length;
-  const values = {
-    was_already_active: true, local_epoch: 3, raft_envelope_cutover_index: '7', writer_registry_for_caller: { 8: 3 },
-  };
-  for (const [field, got] of Object.entries(values)) {
+  for (const [rpc, field, got] of NOT_EMPTY) {
+    const steps = [...RESYNC_OF_A_STRANGER];
+    if (rpc === 'GetCapability') steps.push({ on: 'n1', op: 'admin', rpc, call: 'ask' });
+    const due = await player.play({ level: 'L2', entries, steps });
+    const step = steps.length;
     const difference = { ...ANSWER, step, op: 'admin', path: ['response', field], expected: undefined, got };
     const failed = { ...judgeHistory(due, due), failure: { kind: field, step, difference } };
     const saved = { name: 'empty', scenario: scenarioFileOf('empty', field, failed) };
     t.deepEqual(await failedChecks(storeOf(baseCommand('repaired')), saved), [], field);
+
+    const wrap = replying((next, kind) =>
+      kind === rpc && next.is === 'answer' ? { ...next, response: { ...next.response, [field]: got } } : next);
+    const store = { ...storeOf(['-', '-']), start: await adapterWith([{ wrap }], 'repaired') };
+    t.true((await failedChecks(store, saved)).some((id) => id.endsWith('as-the-reference')), field);
   }
 });
 

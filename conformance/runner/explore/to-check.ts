@@ -53,8 +53,9 @@ function zeroLike(value: Value): Pattern {
   if (typeof value === 'boolean') return { $oneOf: [absent, false] };
   if (typeof value === 'number') return { $oneOf: [absent, 0] };
   if (typeof value === 'string') return { $oneOf: [absent, /^\d+$/.test(value) ? '0' : ''] };
-  // An empty map is sent as such, so the pattern rules out the store's entries.
-  return isFields(value) ? Object.fromEntries(Object.keys(value).map((key) => [key, absent])) : absent;
+  if (!isFields(value)) return absent;
+  // No pattern describes an empty map, so this one rules out the store's entries.
+  return { $oneOf: [absent, Object.fromEntries(Object.keys(value).map((key) => [key, absent]))] };
 }
 
 function patternAt([name = '', ...rest]: readonly string[], expected: Value, names: Names): Patterns {
