@@ -103,6 +103,7 @@ withGo('a store that waits for two things at once has the same failures each tim
     t.deepEqual(report.failures.map(({ check }) => check).sort(), [
       'barrier/drain-that-fails/another-call-succeeds', 'barrier/drain-that-fails/appends-nothing-any-more', 'barrier/drain-that-fails/opens-again',
       'barrier/drain-that-fails/sealed-behind-the-second-call', 'barrier/drain-that-fails/takes-writes-again',
+      'invariants/i30-gate',
     ]);
   }
 });
